@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
             + " machine. `lockstep-bench COMMAND --help` lists the options of a command.",
     subcommands = {
       CompareCommand.class,
+      RegionsCommand.class,
       GrpcCommand.class,
       LibrariesCommand.class,
       ExpiryCommand.class,

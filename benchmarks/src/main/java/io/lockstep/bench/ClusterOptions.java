@@ -107,13 +107,19 @@ final class ClusterOptions {
   /** Compares Lockstep with those of the other products that can start. Returns the exit status. */
   int compare(List<IntFunction<Cluster>> others, List<Work> rows, Effort effort)
       throws IOException {
+    return new Comparison(beginWith(others), rows, python(rows), effort, data(), this::print).run();
+  }
+
+  /**
+   * Like {@link #begin}, but also prints the versions of the other products. The result gives a
+   * cluster with this many nodes of Lockstep, and one of each other product that can start.
+   */
+  IntFunction<List<Cluster>> beginWith(List<IntFunction<Cluster>> others) throws IOException {
     begin();
     List<IntFunction<Cluster>> products = new ArrayList<>();
     products.add(this::lockstep);
     others.stream().filter(other -> canStart(other.apply(1))).forEach(products::add);
-    IntFunction<List<Cluster>> clusters =
-        nodes -> products.stream().map(product -> product.apply(nodes)).toList();
-    return new Comparison(clusters, rows, python(rows), effort, data(), this::print).run();
+    return nodes -> products.stream().map(product -> product.apply(nodes)).toList();
   }
 
   private PythonLibraries python(List<Work> rows) {

@@ -21,6 +21,7 @@ class BenchCommandTest {
     for (String name :
         List.of(
             "compare",
+            "regions",
             "grpc",
             "libraries",
             "expiry",
@@ -41,6 +42,12 @@ class BenchCommandTest {
     assertEquals(
         new Effort(quick.warmup(), 7, quick.seconds(), quick.rounds(), 2_000, quick.leases()),
         compare.effort());
+  }
+
+  @Test
+  void aRoundTripPastTheLimitIsRefusedBeforeANodeStarts() {
+    assertEquals(2, line.execute("regions", "--round-trip", "301"));
+    assertTrue(output.toString().contains("at most 300"), output.toString());
   }
 
   @Test

@@ -31,6 +31,11 @@ public interface ClusterClient {
     return lock(name);
   }
 
+  /** Like {@link #lock}, but all grants use one lease or session, which the client keeps. */
+  default Future<Void> lockWithLease(String name) {
+    return lock(name);
+  }
+
   /** Renews the client's own lease. */
   Future<Void> renew();
 

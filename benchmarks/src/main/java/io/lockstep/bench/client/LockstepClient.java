@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A client of Lockstep's own API. */
 public final class LockstepClient implements ClusterClient {
@@ -19,6 +20,7 @@ public final class LockstepClient implements ClusterClient {
   private final RequestGenerator gets;
   private final RequestGenerator staleGets;
   private final List<String> leases = new ArrayList<>();
+  private @Nullable Future<String> lockLease;
 
   public LockstepClient(HttpCalls calls, int valueBytes, long seed, int keys, String token) {
     this.calls = calls;
@@ -45,9 +47,23 @@ public final class LockstepClient implements ClusterClient {
 
   @Override
   public Future<Void> lock(String name) {
+    return lock(name, "\"ttl\":\"60s\"");
+  }
+
+  @Override
+  public Future<Void> lockWithLease(String name) {
+    Future<String> lease = lockLease;
+    if (lease == null) {
+      lease = createLease(EtcdClient.LEASE_SECONDS);
+      lockLease = lease;
+    }
+    return lease.compose(id -> lock(name, "\"lease\":\"" + id + "\""));
+  }
+
+  private Future<Void> lock(String name, String leaseField) {
     String path = "/v1/locks/" + name;
     return calls
-        .send("POST", path + ":acquire", "{\"ttl\":\"60s\",\"wait\":\"60s\"}")
+        .send("POST", path + ":acquire", "{" + leaseField + ",\"wait\":\"60s\"}")
         .compose(
             grant -> {
               long token = grant.json().path("token").asLong();
@@ -86,13 +102,13 @@ public final class LockstepClient implements ClusterClient {
     if (leases.size() >= count) {
       return Future.succeededFuture();
     }
+    return createLease(60).map(leases::add).compose(added -> createLeases(count));
+  }
+
+  private Future<String> createLease(int seconds) {
     return calls
-        .send("POST", "/v1/leases", "{\"ttl\":\"60s\"}")
-        .compose(
-            created -> {
-              leases.add(created.json().path("id").asText());
-              return createLeases(count);
-            });
+        .send("POST", "/v1/leases", "{\"ttl\":\"" + seconds + "s\"}")
+        .map(created -> created.json().path("id").asText());
   }
 
   @Override

@@ -28,6 +28,17 @@ public interface Cluster {
     return IntStream.range(0, nodes()).mapToObj(this::clientPort).toList();
   }
 
+  /** The ports at which the nodes listen for each other. */
+  List<Integer> peerPorts();
+
+  /** The port for a relay in front of a peer port. It is free in a cluster of up to five nodes. */
+  static int relayPort(int peerPort) {
+    return peerPort + 5;
+  }
+
+  /** The same nodes, set up for distant regions. They dial each other at the {@link #relayPort}. */
+  Cluster behindRelays();
+
   /** Whether the nodes serve etcd's API, over both JSON and gRPC. */
   boolean hasEtcdApi();
 
@@ -35,7 +46,12 @@ public interface Cluster {
   boolean runsOnJvm();
 
   /** Connects the product's Java library to all nodes. */
-  LockLibrary library();
+  default LockLibrary library() {
+    return library(clientPorts());
+  }
+
+  /** Connects the product's Java library to the nodes with these client ports. */
+  LockLibrary library(List<Integer> ports);
 
   /** Fails while a client would have to retry its connection to a starting node. */
   default Future<?> acceptsClients(Vertx vertx, int node) {

@@ -21,20 +21,33 @@ public final class EtcdCluster implements Cluster {
   private final String program;
   private final int port;
   private final int nodes;
+  private final boolean relayed;
 
   /** The nodes use the 20 ports from {@code port} on. */
   public EtcdCluster(String program, int port, int nodes) {
+    this(program, port, nodes, false);
+  }
+
+  private EtcdCluster(String program, int port, int nodes, boolean relayed) {
     this.program = program;
     this.port = port;
     this.nodes = nodes;
+    this.relayed = relayed;
   }
 
   public static boolean isOlderThan35(String version) {
     return BEFORE_3_5.matcher(version).matches();
   }
 
+  private int peerPort(int node) {
+    return port + 10 + node;
+  }
+
+  /**
+   * The other members send Raft's messages to this URL, and also the requests that they forward.
+   */
   private String peerUrl(int node) {
-    return "http://127.0.0.1:" + (port + 10 + node);
+    return "http://127.0.0.1:" + (relayed ? Cluster.relayPort(peerPort(node)) : peerPort(node));
   }
 
   @Override
@@ -48,6 +61,16 @@ public final class EtcdCluster implements Cluster {
   }
 
   @Override
+  public List<Integer> peerPorts() {
+    return IntStream.range(0, nodes).mapToObj(this::peerPort).toList();
+  }
+
+  @Override
+  public EtcdCluster behindRelays() {
+    return new EtcdCluster(program, port, nodes, true);
+  }
+
+  @Override
   public boolean hasEtcdApi() {
     return true;
   }
@@ -58,8 +81,8 @@ public final class EtcdCluster implements Cluster {
   }
 
   @Override
-  public LockLibrary library() {
-    return LockLibrary.jetcd(clientPorts());
+  public LockLibrary library(List<Integer> ports) {
+    return LockLibrary.jetcd(ports);
   }
 
   @Override
@@ -75,7 +98,6 @@ public final class EtcdCluster implements Cluster {
   @Override
   public List<String> command(int node, Path directory) {
     String client = "http://127.0.0.1:" + clientPort(node);
-    String peer = peerUrl(node);
     return List.of(
         program,
         "--name",
@@ -87,9 +109,9 @@ public final class EtcdCluster implements Cluster {
         "--advertise-client-urls",
         client,
         "--listen-peer-urls",
-        peer,
+        "http://127.0.0.1:" + peerPort(node),
         "--initial-advertise-peer-urls",
-        peer,
+        peerUrl(node),
         "--initial-cluster",
         IntStream.range(0, nodes)
             .mapToObj(member -> "n" + (member + 1) + "=" + peerUrl(member))

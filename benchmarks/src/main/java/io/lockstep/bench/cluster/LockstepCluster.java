@@ -22,12 +22,15 @@ public final class LockstepCluster implements Cluster {
   private final String launcher;
   private final int nodes;
   private final int port;
+  private final boolean relayed;
 
   /** Has a folder for each node and one for the clients; null without TLS. */
   private final @Nullable Path certificates;
 
-  private LockstepCluster(Path home, int port, int nodes, @Nullable Path certificates) {
-    this.launcher = home.resolve("bin").resolve("lockstep").toString();
+  private LockstepCluster(
+      String launcher, int port, int nodes, @Nullable Path certificates, boolean relayed) {
+    this.launcher = launcher;
+    this.relayed = relayed;
     this.nodes = nodes;
     this.port = port;
     this.certificates = certificates;
@@ -35,13 +38,16 @@ public final class LockstepCluster implements Cluster {
 
   /** The nodes use the 20 ports from {@code port} on. */
   public static LockstepCluster of(Path home, int port, int nodes) {
-    return new LockstepCluster(home, port, nodes, null);
+    return new LockstepCluster(launcher(home), port, nodes, null, false);
+  }
+
+  private static String launcher(Path home) {
+    return home.resolve("bin").resolve("lockstep").toString();
   }
 
   /** Three nodes with TLS for members and clients. Creates the certificates in an empty folder. */
   public static LockstepCluster withTls(Path home, int port, Path certificates) throws IOException {
-    LockstepCluster cluster = new LockstepCluster(home, port, NODES, certificates);
-    String launcher = cluster.launcher;
+    String launcher = launcher(home);
     String ca = certificates.resolve("ca").toString();
     Commands.run(launcher, "certs", "ca", "--cluster", "bench", "--dir", ca);
     for (int node = 0; node < NODES; node++) {
@@ -51,7 +57,7 @@ public final class LockstepCluster implements Cluster {
     }
     String out = certificates.resolve(USER).toString();
     Commands.run(launcher, "certs", "user", USER, "--ca", ca, "--out", out);
-    return cluster;
+    return new LockstepCluster(launcher, port, NODES, certificates, false);
   }
 
   public static String id(int node) {
@@ -86,7 +92,11 @@ public final class LockstepCluster implements Cluster {
         node < nodes
             ? List.of("--cluster", members)
             : List.of("--join", "http://127.0.0.1:" + port, "--join-as", "observer"));
-    command.addAll(List.of("--client", "127.0.0.1:" + (port + node), "--peer", peerAddress(node)));
+    command.addAll(List.of("--client", "127.0.0.1:" + (port + node)));
+    command.addAll(List.of("--peer", "127.0.0.1:" + peerPort(node)));
+    if (relayed) {
+      command.addAll(List.of("--timing", "wan"));
+    }
     // All clients have one address.
     command.addAll(List.of("--connections-per-address", "20000"));
     if (certificates != null) {
@@ -101,6 +111,16 @@ public final class LockstepCluster implements Cluster {
   }
 
   @Override
+  public List<Integer> peerPorts() {
+    return IntStream.range(0, nodes).mapToObj(this::peerPort).toList();
+  }
+
+  @Override
+  public LockstepCluster behindRelays() {
+    return new LockstepCluster(launcher, port, nodes, certificates, true);
+  }
+
+  @Override
   public boolean hasEtcdApi() {
     return true;
   }
@@ -111,12 +131,17 @@ public final class LockstepCluster implements Cluster {
   }
 
   @Override
-  public LockLibrary library() {
-    return LockLibrary.lockstep(clientPorts());
+  public LockLibrary library(List<Integer> ports) {
+    return LockLibrary.lockstep(ports);
   }
 
+  private int peerPort(int node) {
+    return port + PEER_PORT_OFFSET + node;
+  }
+
+  /** The address that the other members dial, and that the node announces. */
   private String peerAddress(int node) {
-    return "127.0.0.1:" + (port + PEER_PORT_OFFSET + node);
+    return "127.0.0.1:" + (relayed ? Cluster.relayPort(peerPort(node)) : peerPort(node));
   }
 
   @Override

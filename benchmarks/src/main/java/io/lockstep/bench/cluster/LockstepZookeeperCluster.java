@@ -37,6 +37,16 @@ public record LockstepZookeeperCluster(LockstepCluster lockstep, int port) imple
   }
 
   @Override
+  public List<Integer> peerPorts() {
+    return lockstep.peerPorts();
+  }
+
+  @Override
+  public LockstepZookeeperCluster behindRelays() {
+    return new LockstepZookeeperCluster(lockstep.behindRelays(), port);
+  }
+
+  @Override
   public boolean hasEtcdApi() {
     return false;
   }
@@ -47,8 +57,8 @@ public record LockstepZookeeperCluster(LockstepCluster lockstep, int port) imple
   }
 
   @Override
-  public LockLibrary library() {
-    return LockLibrary.curator(clientPorts());
+  public LockLibrary library(List<Integer> ports) {
+    return LockLibrary.curator(ports);
   }
 
   @Override

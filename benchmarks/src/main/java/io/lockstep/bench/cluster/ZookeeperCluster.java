@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.Version;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
@@ -18,11 +19,22 @@ import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 public final class ZookeeperCluster implements Cluster {
   private final int port;
   private final int nodes;
+  private final boolean relayed;
 
   /** The nodes use the 30 ports from {@code port} on. */
   public ZookeeperCluster(int port, int nodes) {
+    this(port, nodes, false);
+  }
+
+  private ZookeeperCluster(int port, int nodes, boolean relayed) {
     this.port = port;
     this.nodes = nodes;
+    this.relayed = relayed;
+  }
+
+  /** The port for the followers of a node, and the port for elections. */
+  private IntStream peerPorts(int node) {
+    return IntStream.of(port + 10 + node, port + 20 + node);
   }
 
   @Override
@@ -36,6 +48,16 @@ public final class ZookeeperCluster implements Cluster {
   }
 
   @Override
+  public List<Integer> peerPorts() {
+    return IntStream.range(0, nodes).flatMap(this::peerPorts).boxed().toList();
+  }
+
+  @Override
+  public ZookeeperCluster behindRelays() {
+    return new ZookeeperCluster(port, nodes, true);
+  }
+
+  @Override
   public boolean hasEtcdApi() {
     return false;
   }
@@ -46,8 +68,8 @@ public final class ZookeeperCluster implements Cluster {
   }
 
   @Override
-  public LockLibrary library() {
-    return LockLibrary.curator(clientPorts());
+  public LockLibrary library(List<Integer> ports) {
+    return LockLibrary.curator(ports);
   }
 
   @Override
@@ -71,14 +93,11 @@ public final class ZookeeperCluster implements Cluster {
         .append(port + node)
         .append('\n');
     for (int i = 0; i < nodes; i++) {
-      configuration
-          .append("server.")
-          .append(i + 1)
-          .append("=127.0.0.1:")
-          .append(port + 10 + i)
-          .append(':')
-          .append(port + 20 + i)
-          .append('\n');
+      configuration.append("server.").append(i + 1).append("=127.0.0.1");
+      // A node listens on the ports of its own line, and dials those of the other lines.
+      IntStream ports = relayed && i != node ? peerPorts(i).map(Cluster::relayPort) : peerPorts(i);
+      ports.forEach(each -> configuration.append(':').append(each));
+      configuration.append('\n');
     }
     Path file = directory.resolve("zoo.cfg");
     Files.writeString(file, configuration);

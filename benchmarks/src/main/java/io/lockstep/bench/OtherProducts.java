@@ -1,0 +1,41 @@
+package io.lockstep.bench;
+
+import io.lockstep.bench.cluster.Cluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import picocli.CommandLine.Option;
+
+/** The options that choose the columns beside Lockstep's own. */
+final class OtherProducts {
+  @Option(names = "--etcd", description = "the program (default: etcd)")
+  private String etcd = "etcd";
+
+  @Option(
+      names = "--without",
+      split = ",",
+      paramLabel = "PRODUCT",
+      description =
+          "the products to leave out: etcd, ZooKeeper, zookeeper-port (ZooKeeper's client on"
+              + " Lockstep)")
+  private List<String> without = List.of();
+
+  /** For each chosen product, a function from the number of nodes to a cluster. */
+  List<IntFunction<Cluster>> chosen(ClusterOptions options) {
+    List<IntFunction<Cluster>> others = new ArrayList<>();
+    if (includes("zookeeper-port")) {
+      others.add(options::lockstepForZookeeperClients);
+    }
+    if (includes("etcd")) {
+      others.add(nodes -> options.etcd(etcd, nodes));
+    }
+    if (includes("ZooKeeper")) {
+      others.add(options::zookeeper);
+    }
+    return others;
+  }
+
+  private boolean includes(String product) {
+    return without.stream().noneMatch(product::equalsIgnoreCase);
+  }
+}
