@@ -58,9 +58,9 @@ public final class ImportResource implements Resource {
     exchange.body(
         body -> {
           JsonBody json = JsonBody.parse(body);
+          List<Identity> all = TreeCaller.withUser(exchange, identities);
           ImportNodes command =
-              new ImportNodes(
-                  new ImportBatch(exchange.address(), identities, ImportBody.nodes(json)));
+              new ImportNodes(new ImportBatch(exchange.address(), all, ImportBody.nodes(json)));
           if (path.equals(IMPORT)) {
             write(exchange, command, json);
           } else {

@@ -1,5 +1,6 @@
 package io.lockstep.http.tree;
 
+import io.lockstep.http.auth.Caller;
 import io.lockstep.http.request.Base64Text;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
@@ -14,6 +15,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Finds the identities with which the ACLs of the tree compare a client of the HTTP API. */
 public final class TreeCaller {
@@ -28,7 +30,7 @@ public final class TreeCaller {
    * The client's address, the subject of its certificate, and the digests of its credentials.
    * Throws {@link ProblemException} if the header is invalid.
    */
-  public static List<Identity> identities(Exchange exchange) {
+  static List<Identity> identities(Exchange exchange) {
     List<Identity> identities = new ArrayList<>();
     if (!exchange.address().isEmpty()) {
       identities.add(new Identity(Identity.IP, exchange.address()));
@@ -43,9 +45,24 @@ public final class TreeCaller {
       throw bad("has more than " + DIGESTS_MAX + " credentials: send fewer");
     }
     for (String encoded : credentials) {
-      identities.add(digestOf(decode(encoded)));
+      identities.add(checkedDigestOf(decode(encoded)));
     }
     return List.copyOf(identities);
+  }
+
+  /** Adds the identity of the client's user. The node must have identified the client. */
+  static List<Identity> withUser(Exchange exchange, List<Identity> identities) {
+    Caller client = exchange.identity().get();
+    Identity user = Identity.ofUser(client.principal().user());
+    return client.isAuthenticated() && fits(user.id())
+        ? Stream.concat(identities.stream(), Stream.of(user)).toList()
+        : identities;
+  }
+
+  /** The identity that ZooKeeper gives to a client with the credentials {@code user:password}. */
+  public static Identity digestOf(String credentials) {
+    String user = credentials.split(":", 2)[0];
+    return new Identity(Identity.DIGEST, user + ":" + sha1(Bytes.utf8(credentials)));
   }
 
   private static Bytes decode(String encoded) {
@@ -56,20 +73,19 @@ public final class TreeCaller {
     }
   }
 
-  private static Identity digestOf(Bytes credentials) {
+  private static Identity checkedDigestOf(Bytes credentials) {
     String text = Utf8.valid(credentials) ? credentials.utf8() : "";
-    int colon = text.indexOf(':');
-    if (colon < 0) {
+    if (text.indexOf(':') < 0) {
       throw bad("must be the text user:password, in UTF-8 and then in Base64");
     }
     if (text.endsWith("\n") || text.startsWith("\uFEFF")) {
       throw bad("contains a line end or a byte-order mark: encode only user:password");
     }
-    String id = text.substring(0, colon + 1) + sha1(credentials);
-    if (!fits(id)) {
+    Identity digest = digestOf(text);
+    if (!fits(digest.id())) {
       throw bad("names a user that is too long for an ACL");
     }
-    return new Identity(Identity.DIGEST, id);
+    return digest;
   }
 
   private static String sha1(Bytes bytes) {

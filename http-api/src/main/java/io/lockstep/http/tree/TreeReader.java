@@ -10,7 +10,6 @@ import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.ListResponse;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.RequestIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.apply.NodeRevertPlan;
@@ -22,7 +21,6 @@ import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.SubtreeSize;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.work.WorkMeter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,12 +38,8 @@ final class TreeReader {
   private TreeReader(Exchange exchange, KvView view, List<Identity> identities) {
     this.exchange = exchange;
     this.view = view;
-    RequestIdentity client = exchange.identity();
-    List<Identity> all = new ArrayList<>(identities);
-    if (client.get().isAuthenticated() && client.permissions(view).isKnown()) {
-      all.add(Identity.ofUser(client.user()));
-    }
-    this.access = view.treeAccess(client.get().principal().text(), List.copyOf(all));
+    String principal = exchange.identity().get().principal().text();
+    this.access = view.treeAccess(principal, TreeCaller.withUser(exchange, identities));
   }
 
   /** Checks the method and the media type of a request that only reads. */

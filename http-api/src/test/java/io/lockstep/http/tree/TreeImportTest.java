@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class TreeImportTest {
   private static final String IMPORT = ImportResource.IMPORT;
   private static final String COMPARE = ImportResource.COMPARE;
+  private static final String TEAM = "team:lockstep-user";
   private static final String ANNS =
       "'acl':[{'scheme':'digest','id':'%s','rights':['read','write','create','delete','admin']}]"
           .formatted(TreeWriter.ANN.id());
@@ -93,6 +94,16 @@ class TreeImportTest {
     assertEquals("[different,missing]", states(guess, TreeWriter.ANN_HEADER));
     assertEquals("acl-denied", send(403, IMPORT, "{'path':'/a/b'}").get("code").asText());
     send(200, IMPORT, "{'path':'/a/b'}", TreeWriter.ANN_HEADER);
+  }
+
+  @Test
+  void aclThatNamesAUserAllowsItsImportAsTheComparisonPredicts() throws Exception {
+    String team = new TestUsers(node).user("team");
+    send(200, IMPORT, "{'path':'/a'," + ANNS.replace(TreeWriter.ANN.id(), TEAM) + "}");
+
+    assertEquals("[missing]", states("{'path':'/a/b'}", team));
+    send(403, IMPORT, "{'path':'/a/b'}");
+    send(200, IMPORT, "{'path':'/a/b'}", team);
   }
 
   @Test

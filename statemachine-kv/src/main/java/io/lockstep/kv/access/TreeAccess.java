@@ -88,14 +88,23 @@ public final class TreeAccess {
    *
    * @param principal the text of a {@link Principal}
    * @param clusterTimeMillis the time at which the client's token must be valid
-   * @param identities for ACLs
+   * @param identities for ACLs. That of a user counts only while {@code principal} is valid
    */
   public TreeAccess(
       AccessTable table, String principal, long clusterTimeMillis, List<Identity> identities) {
     this.rights = table.rights(principal, clusterTimeMillis);
     this.isEnforced = table.mode() == AuthMode.ENFORCE;
     this.isLocalAdministrator = principal.equals(Principal.ADMINISTRATOR.text());
-    this.identities = identities;
+    this.identities = rights.isKnown() ? identities : withoutUser(identities);
+  }
+
+  private static List<Identity> withoutUser(List<Identity> identities) {
+    for (Identity identity : identities) {
+      if (identity.isOfUser()) {
+        return identities.stream().filter(one -> !one.isOfUser()).toList();
+      }
+    }
+    return identities;
   }
 
   public List<Identity> identities() {
@@ -120,13 +129,8 @@ public final class TreeAccess {
 
   /** Whether the ACL alone allows an action. Charges for the comparisons. */
   public boolean aclAllows(Action action, String path, Acl acl, WorkMeter meter) {
-    // A comparison of two long ids can read all their characters.
-    long characters = 0;
-    for (Identity identity : identities) {
-      characters += identity.id().length();
-    }
-    meter.visit(acl.entries().size() * characters / 64);
-    return acl.allows(action.rights, identities, meter) || overridesAcl(action.aclPath(path));
+    meter.visit(acl.visitsOfCheck(identities));
+    return acl.allows(action.rights, identities) || overridesAcl(action.aclPath(path));
   }
 
   /** Whether the roles alone allow an action. They always do unless they are enforced. */

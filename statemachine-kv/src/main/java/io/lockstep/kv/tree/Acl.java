@@ -7,11 +7,17 @@ import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The valid ACL of a node. Immutable. Children do not inherit it. */
 public final class Acl {
+  private static final Comparator<AclEntry> BY_IDENTITY =
+      Comparator.comparing((AclEntry entry) -> entry.identity().id())
+          .thenComparing(entry -> entry.identity().scheme());
+
   /** Everyone may do everything. */
   public static final Acl OPEN = new Acl(List.of(new AclEntry(AclEntry.ALL, Identity.ANYONE)));
 
@@ -19,7 +25,15 @@ public final class Acl {
 
   private static final long ENTRY_BYTES = 120;
 
+  /** The work to parse the address of a client. */
+  private static final int ADDRESS_VISITS = 10;
+
   private final List<AclEntry> entries;
+
+  private final int rightsOfAnyone;
+
+  /** One entry for each digest and subject, with all its rights, sorted for a binary search. */
+  private final List<AclEntry> proved;
 
   /** The networks of the entries with the scheme {@code ip}, so that no check parses them. */
   private final List<Network> networks;
@@ -34,8 +48,10 @@ public final class Acl {
     List<Network> parsed = new ArrayList<>();
     Digest hash = new Digest(entries.size());
     long bytes = 0;
+    int ofAnyone = 0;
     for (AclEntry entry : entries) {
       Identity named = entry.identity();
+      ofAnyone |= named.equals(Identity.ANYONE) ? entry.rights() : 0;
       IpRange range = named.scheme().equals(Identity.IP) ? IpRange.parse(named.id()) : null;
       if (range != null) {
         parsed.add(new Network(entry.rights(), range));
@@ -43,9 +59,25 @@ public final class Acl {
       hash.add(entry.rights()).add(named.scheme()).add(named.id());
       bytes += ENTRY_BYTES + named.id().length();
     }
+    rightsOfAnyone = ofAnyone;
+    proved = provedOf(this.entries);
     networks = List.copyOf(parsed);
     weightBytes = bytes;
     digest = hash.value();
+  }
+
+  private static List<AclEntry> provedOf(List<AclEntry> entries) {
+    List<AclEntry> merged = new ArrayList<>();
+    for (AclEntry entry :
+        entries.stream().filter(one -> isProved(one.identity())).sorted(BY_IDENTITY).toList()) {
+      boolean repeats = !merged.isEmpty() && merged.getLast().identity().equals(entry.identity());
+      merged.add(
+          repeats
+              ? new AclEntry(merged.removeLast().rights() | entry.rights(), entry.identity())
+              : entry);
+    }
+    // Most ACLs need no second list.
+    return merged.equals(entries) ? entries : List.copyOf(merged);
   }
 
   /** The ACL with these entries, which must be valid. */
@@ -81,7 +113,7 @@ public final class Acl {
         return null;
       }
       for (Identity identity : named) {
-        // The hash reads each character, and each snapshot copies it for each node.
+        // The hash and the sort read each character, and each snapshot copies it for each node.
         meter.visit(10L + identity.id().length() / 8);
         result.add(new AclEntry(entry.rights(), identity));
       }
@@ -154,27 +186,42 @@ public final class Acl {
 
   /** Whether a client with these identities has at least one of {@code rights}. */
   public boolean allows(int rights, List<Identity> identities) {
-    for (AclEntry entry : entries) {
-      Identity named = entry.identity();
-      if ((entry.rights() & rights) != 0
-          && (named.equals(Identity.ANYONE) || isProved(named) && identities.contains(named))) {
+    if ((rightsOfAnyone & rights) != 0) {
+      return true;
+    }
+    for (Identity identity : identities) {
+      if (isProved(identity) ? allowsProved(rights, identity) : allowsAddress(rights, identity)) {
         return true;
       }
     }
-    return !networks.isEmpty() && identities.stream().anyMatch(one -> allowsAddress(rights, one));
+    return false;
   }
 
-  /** As {@link #allows(int, List)}, and charges for the most comparisons that this can take. */
-  public boolean allows(int rights, List<Identity> identities, WorkMeter meter) {
-    if (!equals(OPEN)) {
-      meter.visit((entries.size() + 4L) * (identities.size() + 1L));
+  /** The most work that {@link #allows} can take, as items for {@link WorkMeter#visit}. */
+  public int visitsOfCheck(List<Identity> identities) {
+    if (proved.isEmpty() && networks.isEmpty()) {
+      return 0;
     }
-    return allows(rights, identities);
+    int comparisons = Integer.SIZE - Integer.numberOfLeadingZeros(proved.size());
+    int visits = 0;
+    for (Identity identity : identities) {
+      // A comparison of two long ids can read all their characters.
+      visits +=
+          isProved(identity)
+              ? 1 + comparisons * (1 + identity.id().length() / 64)
+              : networks.isEmpty() ? 1 : ADDRESS_VISITS + networks.size();
+    }
+    return visits;
+  }
+
+  private boolean allowsProved(int rights, Identity identity) {
+    int position = Collections.binarySearch(proved, new AclEntry(0, identity), BY_IDENTITY);
+    return position >= 0 && (proved.get(position).rights() & rights) != 0;
   }
 
   private boolean allowsAddress(int rights, Identity identity) {
-    IpRange address =
-        identity.scheme().equals(Identity.IP) ? IpRange.ofClient(identity.id()) : null;
+    boolean isCompared = !networks.isEmpty() && identity.scheme().equals(Identity.IP);
+    IpRange address = isCompared ? IpRange.ofClient(identity.id()) : null;
     return address != null
         && networks.stream()
             .anyMatch(one -> (one.rights & rights) != 0 && one.range.contains(address));

@@ -15,14 +15,19 @@ import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.TreeError;
+import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.command.User;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -118,5 +123,69 @@ class TreeAccessTest {
     assertEquals("bob:x", reader.entriesOf("/a", acl).getFirst().identity().id());
     assertEquals(BOB, writer.entriesOf("/a", acl).getFirst().identity());
     assertTrue(writer.hidesDigests("/a", OF_BOB));
+  }
+
+  @Test
+  void identityOfAUserEndsWithItsCredentialsInEveryMode() {
+    Identity user = Identity.ofUser("u");
+    Acl acl = acl(new AclEntry(AclEntry.ALL, user));
+    for (AuthMode mode : List.of(AuthMode.OFF, AuthMode.OBSERVE)) {
+      AccessTable table =
+          AccessTable.EMPTY.with(mode, 1).with(new User("u", List.of(), Bytes.EMPTY, List.of()), 2);
+      TreeAccess valid = new TreeAccess(table, "u", 0, List.of(user, BOB));
+      TreeAccess revoked =
+          new TreeAccess(table, new Principal("u", "gone").text(), 0, List.of(user, BOB));
+
+      assertEquals(List.of(Action.values()), allowed(valid, "/a", acl));
+      assertEquals(List.of(), allowed(revoked, "/a", acl));
+      assertEquals(List.of(Action.values()), allowed(revoked, "/a", OF_BOB));
+    }
+  }
+
+  @Test
+  void aclAllowsTheRightsOfAllEntriesThatNameTheClient() {
+    List<Identity> all = new ArrayList<>(List.of(Identity.ANYONE));
+    for (int i = 0; i < 6; i++) {
+      all.add(new Identity(Identity.DIGEST, "CN=a:" + i));
+      all.add(new Identity(Identity.X509, "CN=a:" + i));
+      all.add(new Identity(Identity.IP, "10.0.0." + i));
+    }
+    Random random = new Random(1);
+    Supplier<Identity> any = () -> all.get(random.nextInt(all.size()));
+    for (int round = 0; round < 2_000; round++) {
+      AclEntry[] entries =
+          Stream.generate(() -> new AclEntry(1 << random.nextInt(5), any.get()))
+              .limit(1 + random.nextInt(30))
+              .toArray(AclEntry[]::new);
+      List<Identity> client = Stream.generate(any).limit(random.nextInt(4)).toList();
+      int rights = 1 << random.nextInt(5);
+      boolean expected =
+          Stream.of(entries)
+              .filter(entry -> entry.rights() == rights)
+              .map(AclEntry::identity)
+              .anyMatch(named -> named.equals(Identity.ANYONE) || client.contains(named));
+
+      assertEquals(expected, acl(entries).allows(rights, client), "round " + round);
+    }
+  }
+
+  @Test
+  void checkOfTheLargestAclCostsLessThanAMillionUnits() {
+    List<Identity> all =
+        IntStream.range(0, TreeLimits.ACL_ENTRIES_MAX + TreeLimits.IDENTITIES_MAX)
+            .mapToObj(i -> new Identity(Identity.DIGEST, "x".repeat(1_020) + ":" + i))
+            .toList();
+    Acl acl =
+        acl(
+            all.stream()
+                .skip(TreeLimits.IDENTITIES_MAX)
+                .map(one -> new AclEntry(AclEntry.ALL, one))
+                .toArray(AclEntry[]::new));
+    TreeAccess access =
+        new TreeAccess(AccessTable.EMPTY, "u", 0, all.subList(0, TreeLimits.IDENTITIES_MAX));
+    WorkMeter meter = new WorkMeter();
+
+    assertFalse(access.aclAllows(Action.READ, "/a", acl, meter));
+    assertTrue(meter.units() < 1_000_000, () -> meter.units() + " units");
   }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.zookeeper.session;
 
 import io.lockstep.http.tls.ClientIdentity;
+import io.lockstep.http.tree.TreeCaller;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.access.TreeAccess.Action;
@@ -26,7 +27,6 @@ import io.lockstep.zookeeper.wire.Packet;
 import io.lockstep.zookeeper.wire.WatchKind;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -143,13 +143,11 @@ final class SessionAccess {
 
   /** The work of a check of the roles and of this ACL, as a number of items of a step. */
   int cost(String path, Acl acl) {
-    return 1 + path.length() / 64 + acl.entries().size() * identities.all().size() / 16;
+    return 1 + path.length() / 64 + acl.visitsOfCheck(identities.all()) / 8;
   }
 
   static Identity digestOf(String credentials) {
-    String hash =
-        Base64.getEncoder().encodeToString(hash("SHA-1", Bytes.utf8(credentials)).toArray());
-    return new Identity(Identity.DIGEST, credentials.split(":", 2)[0] + ":" + hash);
+    return TreeCaller.digestOf(credentials);
   }
 
   static Bytes hash(String algorithm, Bytes bytes) {
