@@ -248,6 +248,23 @@ class ContractTreePermissionsTest {
   }
 
   @Test
+  void lateCopyOfACommandWritesNothingAfterANewOwnerHasReachedItsBudget() {
+    limit("bob", QuotaLimit.HISTORY_BYTES, 1 << 20);
+    applies("bob", setData("/apps/bob", 1 << 20), setData("/apps/bob", 0));
+    Command first = numbered(1, setData("/apps/ann", 1));
+    Result written = users.apply("ann", first);
+    users.apply("bob", Failure.QuotaReached.class, numbered(2, setData("/apps/bob", 1)));
+
+    assertEquals(written, users.apply("ann", first));
+    assertEquals(1, session.stat("/apps/ann").version());
+  }
+
+  private Command numbered(long sequence, TreeStep step) {
+    return new Command.WriteTree(
+        session.id(), session.connection(), sequence, List.of(), List.of(TreeWrite.of(step)));
+  }
+
+  @Test
   void nodesCountAgainstObjectBytesUntilTheyShrinkOrGo() {
     limit("ann", QuotaLimit.OBJECT_BYTES, 2_000);
     applies("ann", newNode("/apps/ann/a"), newNode("/apps/ann/e", EPHEMERAL));

@@ -41,7 +41,9 @@ final class SessionOwners {
       return TreeError.QUOTA_EXCEEDED;
     }
     draft.meter.change(2);
-    draft.tree = draft.tree.with(session.with(connection.ownedBy(principal)));
+    // The connection stays the same, so a late copy of its last command must still be recognized.
+    Session transferred = session.with(connection.ownedBy(principal)).with(session.written());
+    draft.tree = draft.tree.with(transferred);
     draft.access =
         LeaseOwners.canOwn(client)
             ? draft.access.withOwner(session.lease(), user)
