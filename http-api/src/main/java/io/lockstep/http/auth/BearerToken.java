@@ -51,6 +51,11 @@ public record BearerToken(String id, String secret) {
         Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
   }
 
+  /** Whether the id and the secret have the lengths that {@link #create} gives them. */
+  public boolean hasIssuedLengths() {
+    return id.length() == 2 * ID_BYTES && secret.length() == Math.ceilDiv(4 * SECRET_BYTES, 3);
+  }
+
   /** The SHA-256 of the secret, which the cluster stores. */
   public Bytes hash() {
     try {

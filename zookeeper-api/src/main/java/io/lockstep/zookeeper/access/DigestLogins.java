@@ -35,7 +35,8 @@ public final class DigestLogins {
   void check(KvView view, String text, String address, long deadlineNanos, Consumer<Verdict> then) {
     // The name of a user can have colons, and so can a password. A token has none.
     int last = text.lastIndexOf(':');
-    boolean isToken = BearerToken.parse(text.substring(last + 1)) != null;
+    BearerToken token = BearerToken.parse(text.substring(last + 1));
+    boolean isToken = token != null;
     int colon = isToken ? last : text.indexOf(':');
     User user = colon < 0 ? null : view.access().user(text.substring(0, colon));
     if (user == null) {
@@ -46,7 +47,9 @@ public final class DigestLogins {
     Caller owner = isToken ? control.authenticator().identifyToken(view, secret) : null;
     if (owner != null && owner.isAuthenticated() && owner.principal().user().equals(user.name())) {
       then.accept(new Proved(owner));
-    } else if (user.password().isEmpty()) {
+    } else if (user.password().isEmpty() || token != null && token.hasIssuedLengths()) {
+      // A client sends each replaced token again after a reconnect. If these counted as wrong
+      // passwords, the limit for those would lock the client out.
       then.accept(new Wrong(user.name()));
     } else {
       Login.Origin origin = new Login.Origin(user.name(), address);

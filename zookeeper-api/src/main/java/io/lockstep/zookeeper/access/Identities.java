@@ -5,6 +5,7 @@ import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.command.TreeStep;
+import io.lockstep.kv.tree.NodePaths;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.raft.bytes.Bytes;
@@ -54,7 +55,9 @@ public final class Identities {
     if (before == all.size()) {
       return false;
     }
-    Znode node = tree.node(Action.of(failed).aclPath(failed.path()));
+    // A session of another user refuses a write before any check of its path.
+    String path = failed.path();
+    Znode node = NodePaths.hasParent(path) ? tree.node(Action.of(failed).aclPath(path)) : null;
     if (node != null) {
       reveal(node.acl().entries());
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.auth.PasswordHash;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.tls.ClientIdentity;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.NoAuthException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
@@ -36,6 +38,8 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Contract (ZooKeeper's protocol): how a client names its user, and when that ends. */
 class LoginsTest {
@@ -84,6 +88,43 @@ class LoginsTest {
     Client client = lockHolder(token);
     revoke(token);
     assertLosesConnectionButNotYetItsNode(client);
+  }
+
+  /** Replaces a token by one that has only a millisecond left, and waits for its end. */
+  private void expire(String whole) {
+    BearerToken parsed = BearerToken.parse(whole);
+    port.users.apply(
+        new AccessChange.AddToken("app", parsed.id(), "", parsed.hash(), List.of(), 1));
+    long changedAt = view().clusterTimeMillis();
+    Waiting.until(
+        "the last millisecond of the token has passed",
+        () -> port.node.raft.status().confirmedClusterTimeMillis() > changedAt + 1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(AuthMode.class)
+  void expiredTokenEndsTheRightsOfAnOpenConnection(AuthMode mode) throws Exception {
+    port.users.mode(mode);
+    Client client = port.connect("app", token);
+    client.zk().create("/app", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+    expire(token);
+
+    assertThrows(KeeperException.class, () -> client.zk().setData("/app", null, -1));
+    assertEquals(0, view().tree().node("/app").content().version());
+    assertThrows(KeeperException.class, () -> client.zk().getData("/app", false, null));
+    client.await(KeeperState.Disconnected, 1);
+  }
+
+  @Test
+  void replacedTokensDoNotCountAsWrongPasswords() throws Exception {
+    setPassword("lockstep_like_a_token");
+    Client client = port.connect("app", "lockstep_like_a_token");
+    for (int i = 0; i < 20; i++) {
+      client.logIn("app", BearerToken.create().text());
+    }
+
+    client.create("/app");
+    assertEquals(0, client.count(KeeperState.Disconnected));
   }
 
   @Test
@@ -159,6 +200,15 @@ class LoginsTest {
     assertFalse(identities.revealFor(Tree.INITIAL, List.of(step), step));
     assertEquals(List.of(Identity.ofUser("app")), identities.forLog());
     assertTrue(identities.all().contains(digest));
+  }
+
+  @Test
+  void refusedWriteWithAnEmptyPathRevealsNoDigest() {
+    Identities identities = new Identities();
+    identities.addLogin("app", new Identity(Identity.DIGEST, "app:hash"));
+    TreeStep step = new TreeStep.Delete("", -1);
+
+    assertFalse(identities.revealFor(Tree.INITIAL, List.of(step), step));
   }
 
   @Test
