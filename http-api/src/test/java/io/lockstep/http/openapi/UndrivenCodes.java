@@ -75,6 +75,10 @@ final class UndrivenCodes {
               "too-many-groups",
               (document, operation) -> true,
               "10,000 groups at level 4: ContractShardsTest"),
+          new Exemption(
+              "too-many-items",
+              (document, operation) -> operation.id().equals("revertNodes"),
+              "millions of changes between the plan of a step and its entry"),
           new Exemption("too-many-members", (document, operation) -> true, "23 members"),
           new Exemption(
               "outcome-unknown",
