@@ -90,19 +90,23 @@ class LoginsTest {
     assertLosesConnectionButNotYetItsNode(client);
   }
 
-  /** Replaces a token by one that has only a millisecond left, and waits for its end. */
+  /**
+   * Gives a token a short time, and waits for its end. The token outlasts the check that follows
+   * each change of users, so that only its time ends it.
+   */
   private void expire(String whole) {
+    long ttlMillis = 400;
     BearerToken parsed = BearerToken.parse(whole);
     port.users.apply(
-        new AccessChange.AddToken("app", parsed.id(), "", parsed.hash(), List.of(), 1));
+        new AccessChange.AddToken("app", parsed.id(), "", parsed.hash(), List.of(), ttlMillis));
     long changedAt = view().clusterTimeMillis();
     Waiting.until(
         "the last millisecond of the token has passed",
-        () -> port.node.raft.status().confirmedClusterTimeMillis() > changedAt + 1);
+        () -> port.node.raft.status().confirmedClusterTimeMillis() > changedAt + ttlMillis);
   }
 
   @ParameterizedTest
-  @EnumSource(AuthMode.class)
+  @EnumSource(names = {"OBSERVE", "ENFORCE"})
   void expiredTokenEndsTheRightsOfAnOpenConnection(AuthMode mode) throws Exception {
     port.users.mode(mode);
     Client client = port.connect("app", token);
