@@ -76,6 +76,15 @@ class LargestRequestsIT {
   }
 
   @Test
+  void noRouteForALargeTreeStallsANode(@TempDir Path directory) throws Exception {
+    try (CheckedCluster cluster = new CheckedCluster(directory)) {
+      cluster.founder.withZooKeeper().environment("LOCKSTEP_HEAP", "1g");
+      cluster.local.startAll();
+      new LargestTreeRoutes(cluster).sendAll();
+    }
+  }
+
+  @Test
   void stalledClientsOfZooKeepersProtocolDoNotFillTheHeap(@TempDir Path directory)
       throws Exception {
     try (CheckedCluster cluster = new CheckedCluster(directory)) {

@@ -48,9 +48,10 @@ final class LargestTreeRequests {
   /** The largest length that a frame may declare. */
   static final int FRAME_BYTES_MAX = (1 << 20) - 1;
 
-  private static final int CHILDREN = 100_000;
+  static final int CHILDREN = 100_000;
+  static final int STEPS_OF_A_BATCH = 2_000;
+
   private static final int WATCHERS = 10;
-  private static final int STEPS_OF_A_BATCH = 2_000;
   private static final Request BARRIER = Request.exists("/", false);
 
   private final CheckedCluster cluster;
@@ -268,7 +269,7 @@ final class LargestTreeRequests {
   }
 
   /** Applies steps in batches. Returns the number of events that the session has received. */
-  private static int write(RawSession session, int count, int perBatch, IntFunction<Request> step)
+  static int write(RawSession session, int count, int perBatch, IntFunction<Request> step)
       throws IOException {
     int events = 0;
     for (int from = 0; from < count; from += perBatch) {
@@ -291,7 +292,7 @@ final class LargestTreeRequests {
         .getTotalNumber();
   }
 
-  private static String child(int number) {
+  static String child(int number) {
     return "/many/" + (1_000_000 + number);
   }
 }
