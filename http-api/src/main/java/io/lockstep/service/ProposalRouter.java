@@ -162,8 +162,6 @@ final class ProposalRouter {
       case TakeIds take -> (router, proposal) -> router.ids.allocate(proposal, request, take);
       case LockAcquire acquire -> (router, proposal) -> router.handOvers.acquire(proposal, acquire);
       case LockRelease release -> (router, proposal) -> router.handOvers.release(proposal, release);
-      case ConfirmWaiter confirmation ->
-          (router, proposal) -> router.handOvers.confirm(proposal, confirmation);
       case Txn txn -> {
         EtcdEnqueue enqueue = EtcdEnqueue.of(txn);
         yield enqueue == null
@@ -173,7 +171,7 @@ final class ProposalRouter {
       case Put _, Delete _, DeletePrefix _, Add _, Revert _, Undo _ -> null;
       case LeaseGrant _, NamedLeaseGrant _, Renew _, LeaseRevoke _ -> null;
       case ReleaseAfter _, RenewWithTtl _ -> null;
-      case CancelWait _, LockForce _, Proclaim _, Transfer _ -> null;
+      case ConfirmWaiter _, CancelWait _, LockForce _, Proclaim _, Transfer _ -> null;
       case ReserveIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ -> null;
       case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _, DeleteGroup _ -> null;
@@ -206,6 +204,10 @@ final class ProposalRouter {
     NodeId leader = status.leader();
     if (leader != null && !leader.equals(status.self()) && submission.begin()) {
       forwards.send(leader, submission);
+      if (submission.decoded != null
+          && submission.decoded.command() instanceof LockRelease release) {
+        handOvers.forwarded(release);
+      }
     }
   }
 

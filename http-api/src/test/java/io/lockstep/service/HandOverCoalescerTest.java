@@ -109,7 +109,7 @@ class HandOverCoalescerTest {
     TicketId next = enqueueElsewhere();
     Answers released = release(token, 5_000);
     assertEquals(List.of(confirmationRequest(next)), confirmationRequests());
-    assertEquals(List.of(), proposed(), "the release waits for the confirmation");
+    assertEquals(List.of(true), deferrable(), "the release waits for the confirmation");
     receiveConfirmation(next);
     assertEquals(List.of(LockRelease.class, ConfirmWaiter.class), proposed());
     node.commit();
@@ -194,12 +194,9 @@ class HandOverCoalescerTest {
   }
 
   @Test
-  void releaseIsProposedAfterTwoMillisecondsWithoutAConfirmation() {
+  void releaseWithoutAConfirmationOnlyReservesTheLock() {
     TicketId next = enqueueElsewhere();
     Answers released = release(token, 5_000);
-    node.time.advance(1);
-    assertEquals(List.of(), proposed());
-    node.time.advance(1);
     assertEquals(List.of(LockRelease.class), proposed());
     node.commit();
     released.applied();
@@ -211,7 +208,7 @@ class HandOverCoalescerTest {
   }
 
   @Test
-  void releaseIsProposedAtOnceIfTheNodeIsNotConnected() {
+  void releaseIsProposedIfTheNodeIsNotConnected() {
     enqueueElsewhere();
     node.connected = false;
     release(token, 5_000);
@@ -222,20 +219,64 @@ class HandOverCoalescerTest {
   void releaseWithAWrongTokenRequestsNoConfirmation() {
     enqueueElsewhere();
     release(token + 1, 5_000);
-    assertEquals(List.of(LockRelease.class), proposed(), "the token is wrong");
+    assertEquals(List.of(false), deferrable(), "the token is wrong");
     assertEquals(List.of(), confirmationRequests());
   }
 
   @Test
-  void retriedReleaseEndsTheDelayOfTheFirst() {
+  void retriedReleaseGetsTheResultOfTheFirst() {
     TicketId next = enqueueElsewhere();
     Answers first = release(token, 5_000);
     Answers second = release(token, 5_000);
-    assertEquals(List.of(LockRelease.class), proposed());
     receiveConfirmation(next);
     assertEquals(List.of(LockRelease.class, LockRelease.class, ConfirmWaiter.class), proposed());
     node.commit();
     assertEquals(first.applied().result(), second.applied().result());
+  }
+
+  @Test
+  void releaseOfAGrantWithAnExistingLeaseSharesItsCommitAndKeepsItsPlace() {
+    release(token, 5_000);
+    node.commit();
+    Result leased = node.applyElsewhere(new Command.LeaseGrant(60_000, 1)).result();
+    LeaseId lease = ((Result.LeaseGranted) leased).lease();
+    LockAcquire holder =
+        AcquireRequests.exclusive(
+            LOCK, new LeaseSource.ExistingLease(lease), "holder", 0, ELSEWHERE, false, 1);
+    long held = ((Result.LockGranted) node.applyElsewhere(holder).result()).token();
+    TicketId next = enqueueElsewhere();
+    release(held, 5_000);
+    forward(holder);
+    assertEquals(List.of(LockRelease.class, LockAcquire.class), proposed());
+    assertEquals(List.of(true, false), deferrable());
+    assertEquals(List.of(confirmationRequest(next)), confirmationRequests());
+  }
+
+  @Test
+  void followerForwardsTheConfirmationOfItsOwnWaiterBehindTheRelease() {
+    node.leader = OTHER;
+    enqueueHere(new Answers());
+    ServiceMessage.Forward forwarded = node.onlyForward();
+    AppliedResult queued = node.applyElsewhere(RequestCodec.decode(forwarded.payload()));
+    node.arrive(OTHER, new ServiceMessage.Answered(START, forwarded.id(), queued, node.timing));
+    release(token, 5_000);
+    assertEquals(
+        List.of(LockAcquire.class, LockRelease.class, ConfirmWaiter.class), forwardedCommands());
+  }
+
+  @Test
+  void followerLeavesTheWaiterOfAnotherNodeToTheLeader() {
+    node.leader = OTHER;
+    enqueueElsewhere();
+    release(token, 5_000);
+    assertEquals(List.of(LockRelease.class), forwardedCommands());
+    assertEquals(List.of(), confirmationRequests());
+  }
+
+  private List<Class<?>> forwardedCommands() {
+    return node.forwards().stream()
+        .<Class<?>>map(one -> RequestCodec.decode(one.payload()).command().getClass())
+        .toList();
   }
 
   @Test

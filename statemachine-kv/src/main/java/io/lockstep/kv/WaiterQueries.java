@@ -60,12 +60,11 @@ public final class WaiterQueries {
   }
 
   /**
-   * Returns the waiter to confirm before the leader proposes a release: the next in the queue,
-   * whose node must confirm that its client is still connected.
+   * Returns the waiter to confirm together with a release: the next in the queue, whose node must
+   * confirm that its client is still connected.
    *
-   * <p>Returns null if the release does not free the lock, or if the holder's lease outlives the
-   * grant, because the holder could then acquire the lock again. Also returns null if the next
-   * waiter needs no confirmation or waits for several locks.
+   * <p>Returns null if the release does not free the lock, or if the next waiter needs no
+   * confirmation or waits for several locks.
    */
   public @Nullable Waiter nextWaiter(LockName name, GrantReference reference) {
     Lock lock = state.locks().get(name);
@@ -73,7 +72,7 @@ public final class WaiterQueries {
       return null;
     }
     Grant grant = lock.grants().latest();
-    if (grant == null || !grant.matches(reference) || !grant.ownsLease()) {
+    if (grant == null || !grant.matches(reference)) {
       return null;
     }
     TicketId reserved = lock.nextWaiter();
