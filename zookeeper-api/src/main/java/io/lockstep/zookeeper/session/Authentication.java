@@ -1,5 +1,6 @@
 package io.lockstep.zookeeper.session;
 
+import io.lockstep.http.tree.TreeCaller;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeLimits;
@@ -41,7 +42,7 @@ final class Authentication {
     this.connection = connection;
     this.access = connection.access;
     this.session = session.session();
-    this.digest = SessionAccess.digestOf(credentials);
+    this.digest = TreeCaller.digestOf(credentials);
     access.user.check(
         view,
         credentials,

@@ -20,7 +20,6 @@ import io.lockstep.zookeeper.session.RequestQueue.Waiting;
 import io.lockstep.zookeeper.wire.ClientRequest;
 import io.lockstep.zookeeper.wire.ErrorCodes;
 import io.lockstep.zookeeper.wire.FrameWriter;
-import io.lockstep.zookeeper.wire.OpCode;
 import io.lockstep.zookeeper.wire.Packet;
 import io.lockstep.zookeeper.wire.Replies;
 import java.util.Iterator;
@@ -41,6 +40,7 @@ final class Pipeline {
   private final LoopSessions shared;
   private final ClientConnection connection;
   private final Outbox outbox;
+  private final Responder responder;
   private final TreeResult.Connected session;
   private final WatchRequests watchRequests;
   private final SessionAccess access;
@@ -83,6 +83,7 @@ final class Pipeline {
     access = connection.access;
     audit = new AuditTrail(access.user, session.session());
     queue = new RequestQueue(shared.parts);
+    responder = new Responder(shared, connection, queue);
     watches = shared.watches.new Owner(connection);
     watchRequests = new WatchRequests(connection, watches);
     floorIndex = index;
@@ -160,11 +161,14 @@ final class Pipeline {
           withState(
               first, true, view -> answerAddWatch(first, view, watchRequests.add(watch, view)));
       case ClientRequest.FindWatches find ->
-          withState(first, true, view -> answer(first, view.revision(), watchRequests.find(find)));
+          withState(
+              first,
+              true,
+              view -> responder.answer(first, view.revision(), watchRequests.find(find, view)));
       case ClientRequest.RestoreWatches restore ->
           withState(first, true, view -> restore(first, restore, view));
       case ClientRequest.Auth auth -> authenticate(first, auth);
-      case ClientRequest.Unsupported(int code) -> refuse(first, code);
+      case ClientRequest.Unsupported(int code) -> responder.refuse(first, code);
       case ClientRequest.Ping _ -> throw new IllegalStateException("a ping waits in no queue");
     };
   }
@@ -210,7 +214,7 @@ final class Pipeline {
     if (applied.result() instanceof TreeResult.Written(List<WriteOutcome> outcomes)) {
       access.user.ownerMayHaveChanged(shared.coordinator.view(), session.session());
       if (first.packet().request() instanceof ClientRequest.Auth) {
-        answerLogin(first, outcomes.getFirst());
+        responder.answerLogin(first, outcomes.getFirst());
       } else {
         outcomes.forEach(this::answerWrite);
       }
@@ -220,7 +224,7 @@ final class Pipeline {
       answerWrite(new WriteOutcome.Refused(applied.revision(), 0, TreeError.QUOTA_EXCEEDED));
       outbox.releaseEvents();
     } else if (closesSession && hasEnded(applied.result())) {
-      answer(first, applied.revision(), ErrorCodes.OK);
+      responder.answer(first, applied.revision(), ErrorCodes.OK);
       audit.closed(first.packet().operation(), applied.revision());
       connection.sessionClosed();
     } else {
@@ -248,7 +252,7 @@ final class Pipeline {
     }
     access.quota.written(steps, outcome);
     audit.written(view, packet.operation(), steps, outcome);
-    answer(
+    responder.answer(
         outcome.revision(),
         Replies.written(packet, (ClientRequest.Write) packet.request(), outcome));
   }
@@ -344,10 +348,10 @@ final class Pipeline {
     }
     int error = watchRequests.add(read, view);
     if (error != ErrorCodes.OK) {
-      return answer(first, view.revision(), error);
+      return responder.answer(first, view.revision(), error);
     }
     if (isComplete) {
-      return answer(view.revision(), reply.frame(first.packet().xid()));
+      return responder.answer(view.revision(), reply.frame(first.packet().xid()));
     }
     longRead = reply;
     outbox.holdEventsAfter(view.revision());
@@ -364,7 +368,7 @@ final class Pipeline {
                 + " MiB, and gets an error");
       }
       longRead = null;
-      answer(reply.view.revision(), reply.frame(first.packet().xid()));
+      responder.answer(reply.view.revision(), reply.frame(first.packet().xid()));
       outbox.releaseEvents();
     }
     connection.wake();
@@ -373,15 +377,16 @@ final class Pipeline {
 
   private boolean answerAddWatch(Waiting first, KvView view, int error) {
     return error == ErrorCodes.OK
-        ? answer(
+        ? responder.answer(
             view.revision(),
             new FrameWriter().number(error).reply(first.packet().xid(), view.revision()))
-        : answer(first, view.revision(), error);
+        : responder.answer(first, view.revision(), error);
   }
 
   private boolean restore(Waiting first, ClientRequest.RestoreWatches request, KvView view) {
     if (watchRequests.restore(request, view)) {
-      answer(first, view.revision(), ErrorCodes.OK);
+      long zxid = WatchRequests.zxidOfReply(request, first.frameBytes(), view);
+      responder.answer(view.revision(), Replies.status(first.packet().xid(), zxid, ErrorCodes.OK));
     }
     connection.wake();
     return false;
@@ -394,7 +399,7 @@ final class Pipeline {
       if (!isProved) {
         connection.log(Authentication.NOT_SERVED);
       }
-      return answerAuth(first, isProved);
+      return responder.answerAuth(first, isProved);
     }
     if (authentication == null) {
       return withState(
@@ -406,69 +411,15 @@ final class Pipeline {
             return false;
           });
     }
-    return switch (authentication.advance(shared.coordinator.view(), audit)) {
+    Authentication.Next next = authentication.advance(shared.coordinator.view(), audit);
+    if (next != Authentication.Next.WAIT) {
+      authentication = null;
+    }
+    return switch (next) {
       case WAIT -> false;
-      case ACCEPT -> answerAuth(first, true);
+      case ACCEPT -> responder.answerAuth(first, true);
       case TAKE_SESSION -> submit(List.of(TreeWrite.of()));
-      case FAIL -> answerAuth(first, false);
+      case FAIL -> responder.answerAuth(first, false);
     };
-  }
-
-  /** The login holds even if the user has not got the session. Each write then tries again. */
-  private void answerLogin(Waiting first, WriteOutcome taken) {
-    if (taken instanceof WriteOutcome.Refused refused) {
-      connection.log(
-          "can only read and delete, because the user '"
-              + access.user.name()
-              + "' "
-              + (refused.error() == TreeError.QUOTA_EXCEEDED
-                  ? "has reached the limit leases of its quota"
-                  : "may not write all ephemeral nodes of the session"));
-    }
-    answerAuth(first, true);
-  }
-
-  private boolean answerAuth(Waiting first, boolean isProved) {
-    authentication = null;
-    answerWithoutState(
-        Replies.status(first.packet().xid(), 0, isProved ? ErrorCodes.OK : ErrorCodes.AUTH_FAILED));
-    if (!isProved) {
-      connection.end();
-    }
-    connection.wake();
-    return false;
-  }
-
-  private boolean refuse(Waiting first, int code) {
-    OpCode operation = first.packet().operation();
-    int xid = first.packet().xid();
-    String name = operation == OpCode.UNKNOWN ? Integer.toString(code) : operation.text();
-    connection.log("has sent the operation " + name + ", which Lockstep does not serve");
-    switch (operation) {
-      // A ZooKeeper without SASL answers with no token, and the client reports the failure.
-      case SASL -> answerWithoutState(new FrameWriter().data(null).reply(xid, 0));
-      case RECONFIG -> answer(first, outbox.lastZxid(), ErrorCodes.RECONFIG_DISABLED);
-      default -> {
-        answer(first, outbox.lastZxid(), ErrorCodes.UNIMPLEMENTED);
-        connection.end();
-      }
-    }
-    return true;
-  }
-
-  private void answerWithoutState(List<Bytes> frame) {
-    outbox.add(frame);
-    queue.answered(shared.nanoTime());
-  }
-
-  private boolean answer(Waiting first, long revision, int error) {
-    return answer(revision, Replies.status(first.packet().xid(), revision, error));
-  }
-
-  private boolean answer(long revision, List<Bytes> frame) {
-    outbox.addReply(revision, frame);
-    queue.answered(shared.nanoTime());
-    shared.endLongRead(connection);
-    return true;
   }
 }

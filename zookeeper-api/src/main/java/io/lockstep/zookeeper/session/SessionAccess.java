@@ -1,7 +1,6 @@
 package io.lockstep.zookeeper.session;
 
 import io.lockstep.http.tls.ClientIdentity;
-import io.lockstep.http.tree.TreeCaller;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.access.TreeAccess.Action;
@@ -144,10 +143,6 @@ final class SessionAccess {
   /** The work of a check of the roles and of this ACL, as a number of items of a step. */
   int cost(String path, Acl acl) {
     return 1 + path.length() / 64 + acl.visitsOfCheck(identities.all()) / 8;
-  }
-
-  static Identity digestOf(String credentials) {
-    return TreeCaller.digestOf(credentials);
   }
 
   static Bytes hash(String algorithm, Bytes bytes) {

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** Adds and removes the watches of one connection. Each method needs the settled state. */
 final class WatchRequests {
   private static final int STEP_ITEMS = 2_048;
+
+  /** Apache's client sends further watches in another request once it has this many bytes. */
+  private static final int PART_BYTES = 128 << 10;
+
   private static final String NO_ROOM =
       "its user has reached the limit watches of its quota, or this node has no memory for"
           + " more watches. Remove watches, use another node, or raise the quota or --heap";
@@ -49,9 +53,9 @@ final class WatchRequests {
 
   /** Adds a watch that stays, and returns the error. The roles must allow reading its node. */
   int add(ClientRequest.AddWatch watch, KvView view) {
-    return connection.access.in(view).roleAllows(TreeAccess.Action.READ, watch.path())
-        ? add(watch.kind(), watch.path())
-        : TreeError.NO_AUTH.code();
+    return isHidden(watch.path(), view)
+        ? TreeError.NO_AUTH.code()
+        : add(watch.kind(), watch.path());
   }
 
   /** Adds a watch, and returns the error. */
@@ -66,13 +70,17 @@ final class WatchRequests {
     return TreeError.QUOTA_EXCEEDED.code();
   }
 
-  /** Returns the error. */
-  int find(ClientRequest.FindWatches find) {
+  /** Returns the error. Outside the client's roles it does not tell whether a watch has fired. */
+  int find(ClientRequest.FindWatches find, KvView view) {
     boolean found = find.kinds().stream().anyMatch(kind -> watches.has(kind, find.path()));
     if (find.remove()) {
       find.kinds().forEach(kind -> watches.remove(kind, find.path()));
     }
-    return found ? ErrorCodes.OK : ErrorCodes.NO_WATCHER;
+    return found || isHidden(find.path(), view) ? ErrorCodes.OK : ErrorCodes.NO_WATCHER;
+  }
+
+  private boolean isHidden(String path, KvView view) {
+    return !connection.access.in(view).roleAllows(TreeAccess.Action.READ, path);
   }
 
   /** Restores a bounded number of watches. Returns whether all are restored. */
@@ -84,8 +92,12 @@ final class WatchRequests {
       Restored watch = request.watches().get(restored);
       Znode node = view.tree().node(watch.path());
       Acl acl = node == null ? Acl.OPEN : node.acl();
-      work += 1 + connection.access.cost(watch.path(), acl);
-      EventType missed = missedEvent(watch, node, request.zxid());
+      work += 2 + connection.access.cost(watch.path(), acl);
+      // Whether a watch takes memory must not depend on a node that the client may not see.
+      EventType missed =
+          connection.access.mayWatch(watch.kind(), watch.path(), Acl.OPEN)
+              ? missedEvent(watch, node, request.zxid())
+              : null;
       if (missed != null) {
         if (connection.access.mayWatch(watch.kind(), watch.path(), acl)) {
           connection.event(view.revision(), Replies.event(missed, watch.path(), Replies.NO_ZXID));
@@ -97,6 +109,16 @@ final class WatchRequests {
     }
     restored = 0;
     return !watches.isClosed();
+  }
+
+  /**
+   * The zxid that answers a restore. If more parts may follow, the client keeps its old zxid.
+   * Otherwise it would miss their events if it lost this connection too.
+   */
+  static long zxidOfReply(ClientRequest.RestoreWatches request, int frameBytes, KvView view) {
+    return frameBytes < PART_BYTES
+        ? view.revision()
+        : Math.clamp(request.zxid(), 0, view.revision());
   }
 
   private static @Nullable EventType missedEvent(Restored watch, @Nullable Znode node, long zxid) {

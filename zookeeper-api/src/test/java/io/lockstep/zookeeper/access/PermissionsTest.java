@@ -230,6 +230,28 @@ class PermissionsTest {
     assertEquals(List.of("/b/new", "/b"), changesUpToLast(boss, client));
   }
 
+  @Test
+  void removalOfAWatchDoesNotTellWhetherAHiddenNodeHasChanged() throws Exception {
+    Client boss = port.boss();
+    Client client = watchBothSubtrees(boss);
+    revokeFirstSubtree();
+    boss.zk().setData("/a", DATA, -1);
+
+    assertEquals(KeeperException.Code.OK, removeDataWatches(client, "/a"), "it has changed");
+    assertEquals(KeeperException.Code.OK, removeDataWatches(client, "/a/new"), "it has not");
+    assertEquals(KeeperException.Code.NOWATCHER, removeDataWatches(client, "/b/readable"));
+  }
+
+  private static KeeperException.Code removeDataWatches(Client client, String path)
+      throws InterruptedException {
+    try {
+      client.zk().removeAllWatches(path, WatcherType.Data, false);
+      return KeeperException.Code.OK;
+    } catch (KeeperException e) {
+      return e.code();
+    }
+  }
+
   private Client watchBothSubtrees(Client boss) throws Exception {
     boss.create("/a", "/b");
     Client client = port.user("app", subtree("/a", true, false), subtree("/b", true, false));

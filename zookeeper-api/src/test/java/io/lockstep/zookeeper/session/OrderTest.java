@@ -206,6 +206,20 @@ class OrderTest {
   }
 
   @Test
+  void clientKeepsItsZxidUntilTheLastPartOfItsWatchesIsRestored() {
+    write(newNode("/a", 0));
+    long seen = node.coordinator.view().revision();
+    write(set("/a", 1));
+    assertEquals(seen, restoreMissing(seen, Collections.nCopies(128, "/" + "n".repeat(1_023))));
+    assertEquals(seen + 1, restoreMissing(seen, List.of("/last")));
+  }
+
+  private long restoreMissing(long zxid, List<String> paths) {
+    SetWatches2 request = new SetWatches2(zxid, List.of(), paths, List.of(), List.of(), List.of());
+    return client.call(new Call(OpCode.SET_WATCHES2, request)).zxid();
+  }
+
+  @Test
   void watchOmitsANodeUntilItsClientMayReadIt() {
     Call auth =
         new Call(OpCode.AUTH, new AuthPacket(0, "digest", Bytes.utf8("ann:word").toArray()));
