@@ -32,6 +32,7 @@ public final class SteadyWrites implements AutoCloseable {
   private static final AtomicInteger MADE = new AtomicInteger();
 
   private final Supplier<List<TestNodeProcess>> nodes;
+  private final int openMax;
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
   private final Acknowledgements acknowledged = new Acknowledgements();
   private final History history = new History();
@@ -42,12 +43,21 @@ public final class SteadyWrites implements AutoCloseable {
   private final ScheduledFuture<?> ticking;
 
   public SteadyWrites(int perSecond, Supplier<List<TestNodeProcess>> nodes) {
+    this(perSecond, Integer.MAX_VALUE, nodes);
+  }
+
+  /** Pauses at {@code openMax} open writes, so that a slow machine builds up no backlog. */
+  public SteadyWrites(int perSecond, int openMax, Supplier<List<TestNodeProcess>> nodes) {
     this.nodes = nodes;
+    this.openMax = openMax;
     long period = TimeUnit.SECONDS.toNanos(1) / perSecond;
     ticking = clock.scheduleAtFixedRate(this::next, 0, period, TimeUnit.NANOSECONDS);
   }
 
   private void next() {
+    if (sent.get() - answered.get() >= openMax) {
+      return;
+    }
     long number = sent.incrementAndGet();
     List<TestNodeProcess> there = nodes.get();
     TestNodeProcess node = there.get((int) (number % there.size()));

@@ -33,6 +33,9 @@ class StallingDiskIT {
   /** Longer than a leader waits for its disk, which is half an election timeout. */
   private static final int STALL_MICROS = 400_000;
 
+  /** All writes that begin during a stall can be open together. */
+  private static final int OPEN_MAX = RATE * (STALL_MICROS / 1_000) / 1_000 + 20;
+
   private static final int FORCES_BETWEEN_STALLS = 60;
 
   /**
@@ -44,14 +47,14 @@ class StallingDiskIT {
     Tools.require("strace", "strace");
     Tools.requireRoot();
     // Warm up: right after the start, a write takes seconds even with a healthy disk.
-    try (SteadyWrites first = new SteadyWrites(RATE, () -> cluster.nodes)) {
+    try (SteadyWrites first = new SteadyWrites(RATE, OPEN_MAX, () -> cluster.nodes)) {
       Awaitility.await("the nodes keep up")
           .atMost(Duration.ofMinutes(1))
           .until(() -> first.count() > 5L * RATE);
     }
     long before = leaderChanges(cluster);
     List<Fault> faults = new ArrayList<>();
-    try (SteadyWrites writes = new SteadyWrites(RATE, () -> cluster.nodes)) {
+    try (SteadyWrites writes = new SteadyWrites(RATE, OPEN_MAX, () -> cluster.nodes)) {
       for (TestNodeProcess node : cluster.nodes) {
         faults.add(DiskFaults.stalling(node, STALL_MICROS, FORCES_BETWEEN_STALLS));
       }
