@@ -3,14 +3,11 @@ package io.lockstep.bench;
 import static java.util.Objects.requireNonNullElse;
 
 import io.lockstep.bench.client.ClusterClient;
-import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.compare.Effort;
 import io.lockstep.bench.compare.Work;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,13 +22,9 @@ import picocli.CommandLine.Option;
             + " table, and writes a plot.")
 final class CompareCommand implements Callable<Integer> {
   @Mixin private ClusterOptions options = new ClusterOptions();
+  @Mixin private OtherProducts others = new OtherProducts();
 
-  @Option(names = "--etcd", description = "the program (default: etcd)")
-  private String etcd = "etcd";
-
-  @Option(
-      names = "--quick",
-      description = "only the main rows, with fewer turns and keys: five minutes")
+  @Option(names = "--quick", description = "only some rows, with fewer turns and keys")
   private boolean quick;
 
   @Option(names = "--turns", converter = Positive.class, description = "for each work (default: 4)")
@@ -68,32 +61,10 @@ final class CompareCommand implements Callable<Integer> {
       description = "the rows to measure: ${COMPLETION-CANDIDATES} (default: all)")
   private @Nullable List<Work> only;
 
-  @Option(
-      names = "--without",
-      split = ",",
-      paramLabel = "PRODUCT",
-      description =
-          "the products to leave out: etcd, ZooKeeper, zookeeper-port (ZooKeeper's client on Lockstep)")
-  private List<String> without = List.of();
-
   @Override
   public Integer call() throws IOException {
-    List<IntFunction<Cluster>> others = new ArrayList<>();
-    if (includes("zookeeper-port")) {
-      others.add(options::lockstepForZookeeperClients);
-    }
-    if (includes("etcd")) {
-      others.add(nodes -> options.etcd(etcd, nodes));
-    }
-    if (includes("ZooKeeper")) {
-      others.add(options::zookeeper);
-    }
     List<Work> rows = requireNonNullElse(only, quick ? Work.MAIN : List.of(Work.values()));
-    return options.compare(others, rows, effort());
-  }
-
-  private boolean includes(String product) {
-    return without.stream().noneMatch(product::equalsIgnoreCase);
+    return options.compare(others.chosen(options), rows, effort());
   }
 
   Effort effort() {

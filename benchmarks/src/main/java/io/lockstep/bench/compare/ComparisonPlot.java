@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Draws a comparison as SVG: a panel for each main row, with a bar for each column. */
+/** Draws a comparison as SVG: a panel for each headline row, with a bar for each column. */
 final class ComparisonPlot {
   private static final int PANELS_ACROSS = 2;
   private static final int PANEL_WIDTH = 440;
@@ -20,12 +20,12 @@ final class ComparisonPlot {
     this.table = table;
   }
 
-  /** Draws all rows if the table has no main row that compares columns. */
+  /** Draws all rows if the table has no headline row that compares columns. */
   static String of(ComparisonTable table) {
     ComparisonPlot plot = new ComparisonPlot(table);
     List<Work> main =
         table.rows().stream()
-            .filter(row -> Work.MAIN.contains(row.source()) && plot.figures(row).size() > 1)
+            .filter(row -> Work.HEADLINE.contains(row) && plot.figures(row).size() > 1)
             .toList();
     List<Work> rows = main.isEmpty() ? table.rows() : main;
     int top = 0;

@@ -50,7 +50,21 @@ public enum Work {
   EXPIRY_MAX("Slowest of these requests, ms", Statistic.NONE, EXPIRY),
   EXPIRY_TIME("Time until all these leases are gone, s", Statistic.NONE, EXPIRY);
 
-  /** The works of a quick comparison, whose rows the plot shows. */
+  /** The rows that users choose by. The plot shows them. */
+  static final List<Work> HEADLINE =
+      List.of(
+          PUT,
+          PUT_1,
+          GET,
+          JAVA_LOCK_1,
+          JAVA_LOCKS,
+          JAVA_ONE_LOCK,
+          WATCHES,
+          FAILOVER,
+          RESTART,
+          MEMORY);
+
+  /** The works of a quick comparison. */
   public static final List<Work> MAIN =
       List.of(
           PUT,

@@ -51,7 +51,7 @@ class ComparisonTableTest {
             .parse(new InputSource(new StringReader(ComparisonPlot.of(table))))
             .getElementsByTagName("rect");
     assertEquals(
-        List.of("100%", "260", "65"),
+        List.of("100%", "200", "50"),
         IntStream.range(0, shapes.getLength())
             .mapToObj(i -> ((Element) shapes.item(i)).getAttribute("width"))
             .toList());
