@@ -1,0 +1,89 @@
+package io.lockstep.system.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockstep.http.fixture.Browser;
+import io.lockstep.http.fixture.ConsolePage;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.Recurring;
+import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
+import java.io.ByteArrayInputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sets the scene of the README's picture. {@code -Ddocs.write=true} replaces the picture. */
+@InGroup(Group.PACKAGING)
+class ConsolePictureIT {
+  private static final boolean WRITES = Boolean.getBoolean("docs.write");
+  private static final int WIDTH = 1280;
+
+  /** The charts show a minute. */
+  private static final int SECONDS = WRITES ? 60 : 2;
+
+  @TempDir Path directory;
+
+  @Test
+  void overviewShowsTheMembersLocksAndChangesOfABusyCluster() throws Exception {
+    try (LocalCluster cluster = LocalCluster.started(3, directory);
+        Browser browser = new Browser(directory)) {
+      TestNodeProcess leader = cluster.leader();
+      createObjects(leader);
+      ConsolePage page = new ConsolePage(browser);
+      browser.resize(WIDTH);
+      browser.preferColors("light");
+      page.open(leader.uri("/").toString());
+      Recurring reads =
+          Recurring.start(
+              "reads",
+              self -> {
+                Http.get(leader.uri("/v1/kv/app/mode"), Duration.ofSeconds(30));
+                self.pause(20);
+              });
+      try {
+        page.await("performance.now() > " + SECONDS * 500);
+        page.await("performance.now() > " + SECONDS * 1_000);
+        page.awaitText("#health", "All 3 members are up");
+        page.awaitText("main", "deploy/payments", "ci-runner-7", "app/mode");
+        byte[] picture = browser.screenshot();
+        assertEquals(WIDTH, ImageIO.read(new ByteArrayInputStream(picture)).getWidth());
+        if (WRITES) {
+          Files.write(Path.of("../docs/console.png"), picture);
+        }
+      } finally {
+        reads.end();
+      }
+      assertEquals(List.of(), browser.takeFaults());
+    }
+  }
+
+  private static void createObjects(TestNodeProcess node) {
+    send(node, "PUT", "/v1/kv/app/db/host", "db1.example.com");
+    send(node, "PUT", "/v1/kv/app/config", "{\"pool\":10}");
+    send(node, "PUT", "/v1/kv/app/mode", "standby");
+    acquire(node, "deploy/payments", "ci-runner-7", "");
+    acquire(node, "deploy/payments", "ci-runner-2", ",\"keep\":true,\"queue_ttl\":\"10m\"");
+    acquire(node, "jobs/backup", "cron@db1", "");
+    acquire(node, "migrate/orders", "flyway@api-2", "");
+    acquire(node, "reports/daily", "airflow-3", "");
+    send(node, "PUT", "/v1/kv/app/config", "{\"pool\":20}");
+    send(node, "PUT", "/v1/kv/app/mode", "active");
+  }
+
+  private static void acquire(TestNodeProcess node, String lock, String owner, String fields) {
+    String body = "{\"ttl\":\"10m\",\"owner\":\"" + owner + "\"" + fields + "}";
+    send(node, "POST", "/v1/locks/" + lock + ":acquire", body);
+  }
+
+  private static void send(TestNodeProcess node, String method, String path, String body) {
+    Http.Answer answer = Http.send(method, node.uri(path), body, Duration.ofSeconds(30));
+    assertEquals(2, answer.status() / 100, answer.toString());
+  }
+}
