@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.ops.stall.Stalls;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.Tools;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs {@code bin/lockstep up} and the {@code bash} blocks of the README and the docs, each page in
- * one shell, and compares their output with the page. Also runs the README's Java.
+ * one shell, and compares their output with the page. Also runs the README's Java and Python.
  */
 @Isolated("it says how soon three nodes are ready")
 class DocumentedCommandLineIT {
@@ -79,6 +80,7 @@ class DocumentedCommandLineIT {
       long millis = (System.nanoTime() - started) / 1_000_000;
       assertTrue(up.isAlive(), () -> read(upLog));
       runJavaOfReadme(directory, base);
+      runPythonOfReadme(directory, base);
       for (Path page : pages) {
         runPage(page, Files.createTempDirectory(directory, "page"), base, data);
       }
@@ -122,21 +124,41 @@ class DocumentedCommandLineIT {
   }
 
   private static void runJavaOfReadme(Path directory, int base) throws Exception {
-    Matcher block = Pattern.compile("(?s)```java\\n(.*?)```").matcher(read(README));
-    assertTrue(block.find(), "the README has Java");
     Path source =
         Files.writeString(
             directory.resolve("Example.java"),
             "import io.lockstep.client.*;\nvoid main() throws InterruptedException {\n%s}\n"
-                .formatted(block.group(1)));
+                .formatted(blockOfReadme("java")));
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String libraries = ROOT + "/clients/cli/target/lib/*";
     assertEquals(
         0,
         run(directory, base, java, "-XX:TieredStopAtLevel=1", "-cp", libraries, source.toString()),
         () -> read(directory.resolve("output")));
-    URI key = URI.create("http://127.0.0.1:" + base + "/v1/kv/jobs/last?raw");
-    assertEquals("done", Http.get(key, Duration.ofSeconds(20)).body());
+    assertJobIsDoneAndReset(base);
+  }
+
+  private static void runPythonOfReadme(Path directory, int base) throws Exception {
+    Tools.require("python3", "python3");
+    String path = "PYTHONPATH=" + ROOT.resolve("clients/python/src");
+    assertEquals(
+        0,
+        run(directory, base, "env", path, "python3", "-B", "-c", blockOfReadme("python")),
+        () -> read(directory.resolve("output")));
+    assertJobIsDoneAndReset(base);
+  }
+
+  private static String blockOfReadme(String language) {
+    Matcher block = Pattern.compile("(?s)```" + language + "\\n(.*?)```").matcher(read(README));
+    assertTrue(block.find(), "the README has " + language);
+    return block.group(1);
+  }
+
+  private static void assertJobIsDoneAndReset(int base) {
+    String key = "http://127.0.0.1:" + base + "/v1/kv/jobs/last";
+    Duration timeout = Duration.ofSeconds(20);
+    assertEquals("done", Http.get(URI.create(key + "?raw"), timeout).body());
+    assertEquals(200, Http.send("PUT", URI.create(key), "open", timeout).status());
   }
 
   /** Returns the exit status. The output is in the file {@code output}. */
