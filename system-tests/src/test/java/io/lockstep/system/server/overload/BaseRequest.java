@@ -63,7 +63,9 @@ record BaseRequest(
   }
 
   private static String fill(String text, Map<String, String> values) {
-    return VARIABLE.matcher(text).replaceAll(found -> values.get(found.group(1)));
+    return VARIABLE
+        .matcher(text)
+        .replaceAll(found -> Matcher.quoteReplacement(values.get(found.group(1))));
   }
 
   /** The request without a change. Its variables must have their values. */

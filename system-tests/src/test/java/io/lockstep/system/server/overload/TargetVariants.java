@@ -3,6 +3,7 @@ package io.lockstep.system.server.overload;
 import static io.lockstep.system.server.overload.Variant.NAME_BYTES_MAX;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.kv.command.TreeLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -42,8 +43,10 @@ final class TargetVariants {
         default -> {}
       }
     }
-    all.variants.add(base.withTarget("long target", true, base.target() + "x".repeat(40 << 10)));
-    all.variants.add(base.withHeader("long headers", true, "Padding: " + "x".repeat(16 << 10)));
+    // The node closes the connection after such a head, and the write of a large body would fail.
+    Variant head = base.body().length > TEXT_BYTES_MAX ? base.withBody("", false, "{}") : base;
+    all.variants.add(head.withTarget("long target", true, base.target() + "x".repeat(40 << 10)));
+    all.variants.add(head.withHeader("long headers", true, "Padding: " + "x".repeat(16 << 10)));
     return all.variants;
   }
 
@@ -69,7 +72,8 @@ final class TargetVariants {
     String start = template.substring(0, template.indexOf('{'));
     String end = base.target().substring(start.length()).replaceFirst("^[^:?]*", "");
     boolean isKey = name.equals("key") || start.equals("/v1/revert/");
-    int max = isKey ? Variant.KEY_BYTES_MAX : NAME_BYTES_MAX;
+    int ofName = isKey ? Variant.KEY_BYTES_MAX : NAME_BYTES_MAX;
+    int max = name.equals("path") ? TreeLimits.PATH_BYTES_MAX : ofName;
     for (int length : List.of(max, max + 1, TEXT_BYTES_MAX)) {
       String target = start + "x".repeat(length) + end;
       variants.add(base.withTarget(name + " of " + length, length > max, target));
