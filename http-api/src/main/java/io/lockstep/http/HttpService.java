@@ -114,7 +114,7 @@ public final class HttpService {
   private final Coordinator coordinator;
   private final ClusterDirectory directory;
   private final KeyRing keys;
-  private final MetricsPage metrics;
+  private final MetricsResource metrics;
   private final Diagnostics diagnostics;
   private final AccessControl accessControl;
   private final ServerContext parts;
@@ -142,7 +142,7 @@ public final class HttpService {
     this.coordinator = coordinator;
     this.directory = directory;
     this.keys = keys;
-    this.metrics = metrics;
+    this.metrics = new MetricsResource(vertx, metrics);
     this.diagnostics = diagnostics;
     this.accessControl =
         new AccessControl(
@@ -440,6 +440,6 @@ public final class HttpService {
         .prefix(BackupSchedulesResource.PREFIX, new BackupSchedulesResource(mutations))
         .exact(HealthResource.LIVE, health)
         .exact(HealthResource.READY, health)
-        .exact(MetricsResource.PATH, new MetricsResource(metrics));
+        .exact(MetricsResource.PATH, metrics);
   }
 }

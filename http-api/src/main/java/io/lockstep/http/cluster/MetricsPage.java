@@ -5,6 +5,6 @@ public interface MetricsPage {
   /** The media type of {@link #text}. */
   String contentType();
 
-  /** Returns the current metrics. Called on a worker thread. */
+  /** Returns the current metrics. Called on one worker thread. */
   String text();
 }

@@ -9,6 +9,8 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
+import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -30,7 +32,11 @@ public final class MetricsResource implements Resource {
 
   private final MetricsPage page;
 
-  public MetricsResource(MetricsPage page) {
+  /** A scrape replaces series, which a concurrent one would miss or find twice. */
+  private final WorkerExecutor thread;
+
+  public MetricsResource(Vertx vertx, MetricsPage page) {
+    this.thread = vertx.createSharedWorkerExecutor("metrics", 1);
     this.page = page;
   }
 
@@ -58,9 +64,7 @@ public final class MetricsResource implements Resource {
 
   private void answer(Exchange exchange, Callable<String> collect) {
     long revision = exchange.serverContext().nodeInfo().revision();
-    exchange
-        .loop()
-        .context()
+    thread
         .executeBlocking(collect, false)
         .onSuccess(text -> exchange.send(200, revision, page.contentType(), Buffer.buffer(text)))
         .onFailure(

@@ -307,6 +307,14 @@ class KvTest {
   }
 
   @Test
+  void oneThreadCollectsTheMetricsOfAllScrapes() throws Exception {
+    for (int i = 0; i < 5; i++) {
+      assertEquals(200, http.get("/metrics").status());
+    }
+    assertEquals(1, node.scrapeThreads.size());
+  }
+
+  @Test
   void validRequestIdIsReturned() throws Exception {
     assertEquals("mine-1", http.get("/livez", "Request-Id: mine-1").header("Request-Id"));
     String trace = "4bf92f3577b34da6a3ce929d0e0e4736";

@@ -45,8 +45,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Collects the metrics of a node for Prometheus, and logs its important events. Thread-safe. The
- * listener methods run on the threads of the node, so they must not block.
+ * Collects the metrics of a node for Prometheus, and logs its important events. Thread-safe, except
+ * that only one thread may call {@link #text}. The listener methods run on the threads of the node,
+ * so they must not block.
  */
 public final class NodeMetrics implements NodeListener, RequestListener, MetricsPage {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMetrics.class);

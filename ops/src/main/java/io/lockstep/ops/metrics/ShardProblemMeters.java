@@ -72,7 +72,6 @@ final class ShardProblemMeters {
     for (Tags tags : found.keySet()) {
       rows.add(MultiGauge.Row.of(tags, () -> counts.get().getOrDefault(tags, 0L)));
     }
-    // Overwriting would hide a series from a concurrent scrape.
     gauge.register(rows, false);
   }
 
