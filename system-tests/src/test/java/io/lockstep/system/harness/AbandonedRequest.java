@@ -1,10 +1,11 @@
 package io.lockstep.system.harness;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import javax.net.SocketFactory;
 
 /** A request whose client disconnects before the response. */
 public final class AbandonedRequest {
@@ -19,9 +20,14 @@ public final class AbandonedRequest {
       text.append(headers[i]).append(": ").append(headers[i + 1]).append("\r\n");
     }
     text.append("Content-Length: ").append(content.length).append("\r\n\r\n");
-    try (Socket socket = new Socket()) {
-      socket.connect(
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), node.clientPort), 1_000);
+    URI uri = node.uri("");
+    SocketFactory sockets =
+        uri.getScheme().equals("https")
+            ? ProcessCertificates.context().getSocketFactory()
+            : SocketFactory.getDefault();
+    try (Socket socket = sockets.createSocket()) {
+      socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), 1_000);
+      socket.setSoTimeout(1_000);
       socket.getOutputStream().write(text.toString().getBytes(StandardCharsets.US_ASCII));
       socket.getOutputStream().write(content);
     } catch (IOException unreachable) {
