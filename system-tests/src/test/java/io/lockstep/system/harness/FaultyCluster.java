@@ -69,7 +69,8 @@ public final class FaultyCluster implements AutoCloseable {
     return of(size, directory, HostLinks.create(directory), seed);
   }
 
-  private static FaultyCluster of(int size, Path directory, Links links, long seed)
+  /** Creates nodes that these links connect. The cluster closes the links. */
+  public static FaultyCluster of(int size, Path directory, Links links, long seed)
       throws IOException {
     FaultyCluster cluster = new FaultyCluster(LocalCluster.of(size, directory), links, seed);
     try {

@@ -162,7 +162,8 @@ public final class LocalCluster implements AutoCloseable {
         .collect(Collectors.joining("\n"));
   }
 
-  private Set<TestNodeProcess> all() {
+  /** All nodes, also those that have not joined yet or were removed. */
+  public Set<TestNodeProcess> all() {
     Set<TestNodeProcess> all = new LinkedHashSet<>(laidOut);
     all.addAll(nodes);
     return all;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.lockstep.system.harness.hosts.NetworkHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +45,12 @@ public final class Program implements AutoCloseable {
 
   public Program(Path folder, Path program, List<String> arguments) throws IOException {
     this(folder, program, arguments, "");
+  }
+
+  /** Starts a command on a host. */
+  public static Program on(NetworkHost host, Path folder, List<String> command) throws IOException {
+    List<String> all = host.command(command);
+    return new Program(folder, Path.of(all.getFirst()), all.subList(1, all.size()));
   }
 
   /** Skips the test if the program is missing. */

@@ -6,6 +6,7 @@ import io.lockstep.system.harness.hosts.Network;
 import io.lockstep.system.harness.hosts.NetworkHost;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -20,6 +21,7 @@ public final class HostLinks implements Links {
   private final Network network;
   private final Path directory;
   private final TreeMap<String, NetworkHost> hosts = new TreeMap<>();
+  private final List<String> proxyAddresses = new ArrayList<>();
 
   private HostLinks(Network network, Path directory) {
     this.network = network;
@@ -29,6 +31,13 @@ public final class HostLinks implements Links {
   /** Creates the network, and writes the certificates to a directory. */
   public static HostLinks create(Path directory) {
     return new HostLinks(Network.create(), directory);
+  }
+
+  /** Call before nodes are connected. Adds a host whose address is in each node's certificate. */
+  public NetworkHost addProxyHost(String name) {
+    NetworkHost host = network.add(name);
+    proxyAddresses.add(host.address());
+    return host;
   }
 
   public NetworkHost host(TestNodeProcess node) {
@@ -73,8 +82,10 @@ public final class HostLinks implements Links {
     if (host == null) {
       host = network.add(node.id);
       hosts.put(node.id, host);
-      ProcessCertificates.issue(
-          tls, node.id, node.id + ".example", host.address(), host.otherAddress());
+      List<String> names =
+          new ArrayList<>(List.of(node.id + ".example", host.address(), host.otherAddress()));
+      names.addAll(proxyAddresses);
+      ProcessCertificates.issue(tls, node.id, names.toArray(String[]::new));
     }
     node.on(host, tls);
   }
