@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [verify, server, clients, upgrade, simulation, faults, client-faults, limits, etcd, zookeeper, model, platforms, ha, packaging]
+        group: [verify, server, clients, upgrade, simulation, faults, client-faults, limits, production, etcd, zookeeper, model, platforms, ha, packaging]
         python: [oldest]
         include:
           - group: clients
@@ -39,3 +39,4 @@ jobs:
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports
+            system-tests/target/production

@@ -24,6 +24,7 @@ public enum Group {
   FAULTS(Level.ALL, "system.faults"),
   CLIENT_FAULTS(Level.ALL),
   LIMITS(Level.ALL, "system.server.overload"),
+  PRODUCTION(Level.ALL, "system.production"),
   ETCD(Level.ALL, "system.etcd"),
   ZOOKEEPER(Level.ALL, "system.zookeeper", "zookeeper"),
   MODEL(Level.ALL),

@@ -13,16 +13,14 @@ import java.util.function.Supplier;
 
 /** What all clients of a run share: the random choice of a node, a deadline, and pauses. */
 final class ClientContext {
-  /** The deadline of a request. */
-  static final Duration DEADLINE = Duration.ofSeconds(2);
-
   /** The timeout of the socket. */
-  static final Duration SOCKET_TIMEOUT = Duration.ofMillis(3_500);
+  static final Duration SOCKET_TIMEOUT = Pace.FAST.socketTimeout();
 
   final History history;
   final Random random;
   private final Supplier<List<TestNodeProcess>> nodes;
   private final CountDownLatch stopped;
+  private final Pace pace;
 
   /**
    * Creates the state of one client.
@@ -30,7 +28,12 @@ final class ClientContext {
    * @param nodes supplies the current nodes for each request; a returned list must not change
    */
   ClientContext(
-      History history, Supplier<List<TestNodeProcess>> nodes, CountDownLatch stopped, long seed) {
+      History history,
+      Supplier<List<TestNodeProcess>> nodes,
+      CountDownLatch stopped,
+      Pace pace,
+      long seed) {
+    this.pace = pace;
     this.history = history;
     this.nodes = nodes;
     this.stopped = stopped;
@@ -51,6 +54,11 @@ final class ClientContext {
     return !stopped.await(millis, TimeUnit.MILLISECONDS);
   }
 
+  /** Pauses between two operations: for the rest of the pace, and a random time below a bound. */
+  void rest(int boundMillis) throws InterruptedException {
+    pause(pace.rest().toMillis() + random.nextInt(boundMillis));
+  }
+
   Http.Answer send(String method, String path, String body, String... headers) {
     return send(node(), method, path, body, headers);
   }
@@ -61,8 +69,8 @@ final class ClientContext {
     String[] all = new String[headers.length + 2];
     System.arraycopy(headers, 0, all, 0, headers.length);
     all[headers.length] = "Request-Timeout";
-    all[headers.length + 1] = DEADLINE.toMillis() + "ms";
-    Http.Answer answer = Http.send(method, node.uri(path), body, SOCKET_TIMEOUT, all);
+    all[headers.length + 1] = pace.deadline().toMillis() + "ms";
+    Http.Answer answer = Http.send(method, node.uri(path), body, pace.socketTimeout(), all);
     if (answer.status() != 0 && answer.status() < 500 && answer.status() != 429) {
       history.answered();
     }

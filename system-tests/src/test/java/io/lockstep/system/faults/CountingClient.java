@@ -32,7 +32,7 @@ final class CountingClient implements Runnable {
         if (now.status() == 200 || now.status() == 404) {
           increment(now);
         }
-        context.pause(context.random.nextInt(40));
+        context.rest(40);
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
@@ -65,7 +65,7 @@ final class CountingClient implements Runnable {
         }
         again = false;
       } else {
-        context.pause(20);
+        context.rest(40);
       }
     }
     context.history.report(new Violation("a retry is answered in the end", request));

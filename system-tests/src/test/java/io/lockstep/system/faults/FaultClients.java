@@ -22,6 +22,7 @@ public final class FaultClients implements AutoCloseable {
   private final Supplier<List<TestNodeProcess>> nodes;
   private final String prefix;
   private final long seed;
+  private final Pace pace;
   private final CountDownLatch writersStop = new CountDownLatch(1);
   private final CountDownLatch watchersStop = new CountDownLatch(1);
   private final List<Thread> writers = new ArrayList<>();
@@ -34,6 +35,12 @@ public final class FaultClients implements AutoCloseable {
    * @param name the name of the run, unique within the cluster
    */
   public FaultClients(Supplier<List<TestNodeProcess>> nodes, String name, long seed) {
+    this(nodes, name, Pace.FAST, seed);
+  }
+
+  /** Starts clients with another pace than that of the fault suite. */
+  public FaultClients(Supplier<List<TestNodeProcess>> nodes, String name, Pace pace, long seed) {
+    this.pace = pace;
     this.nodes = nodes;
     this.prefix = name + "/";
     this.seed = seed;
@@ -62,7 +69,7 @@ public final class FaultClients implements AutoCloseable {
   }
 
   private ClientContext context(int client, CountDownLatch stop) {
-    return new ClientContext(history, nodes, stop, seed * 1_000 + client);
+    return new ClientContext(history, nodes, stop, pace, seed * 1_000 + client);
   }
 
   /** Writes a unique key. Returns its revision. */

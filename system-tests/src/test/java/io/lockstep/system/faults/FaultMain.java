@@ -19,6 +19,7 @@ public final class FaultMain {
       """
       Usage: lockstep-faults [--kind KINDS] [--seconds N] [--nodes 3|5|3,5] [--observers N]
                              [--seed S] [--hosts]
+             lockstep-faults --production [OPTIONS]    (see --production --help)
 
         --kind       KIND, several at once with +, one after the other with a comma (default: each)
         --seconds    how long each comes and goes (default 10)

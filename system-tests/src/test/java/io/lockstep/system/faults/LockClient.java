@@ -28,7 +28,7 @@ final class LockClient implements Runnable {
     try {
       while (!context.isStopped()) {
         acquire();
-        context.pause(context.random.nextInt(100));
+        context.rest(100);
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

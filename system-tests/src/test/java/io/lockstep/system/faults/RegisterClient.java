@@ -44,7 +44,7 @@ public final class RegisterClient implements Runnable {
     try {
       while (!context.isStopped()) {
         call();
-        context.pause(context.random.nextInt(20));
+        context.rest(20);
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

@@ -1,0 +1,162 @@
+package io.lockstep.system.production;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockstep.ops.node.Curl;
+import io.lockstep.system.harness.FaultyCluster;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.ProcessCertificates;
+import io.lockstep.system.harness.Program;
+import io.lockstep.system.harness.SyncDelay;
+import io.lockstep.system.harness.TestJvmOptions;
+import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.system.harness.Tools;
+import io.lockstep.system.harness.hosts.NetworkHost;
+import io.lockstep.system.harness.links.HostLinks;
+import io.lockstep.system.harness.links.LinkShaper;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+
+/**
+ * A cluster like one in production: three hosts, the release's archive, TLS, enforced permissions
+ * and a balancer. Its links have a delay and a bandwidth, and its disks a latency.
+ */
+final class TestBed implements AutoCloseable {
+  /** The longest wait for a step that has no time limit of its own. */
+  static final Duration BOUND = Duration.ofSeconds(60);
+
+  final Settings settings;
+  final Path folder;
+  final FaultyCluster cluster;
+  final LinkShaper links;
+  final SyncDelay disks;
+  final Application application;
+  final Balancer balancer;
+  private final Installation installation;
+  private final NetworkHost front;
+
+  /** Starts the cluster in an empty folder. Skips the test if a program is missing. */
+  TestBed(Settings settings, Path folder) throws Exception {
+    Tools.require("haproxy", "haproxy");
+    this.settings = settings;
+    this.folder = folder;
+    links = new LinkShaper(folder, settings.delay());
+    disks = new SyncDelay(folder);
+    application = new Application(folder.resolve(Application.USER));
+    ProcessCertificates.issueToUser(folder.resolve("operator"), ProcessCertificates.USER);
+    HostLinks hosts = HostLinks.create(folder);
+    front = hosts.addProxyHost("front");
+    cluster = FaultyCluster.of(3, folder, hosts, 1);
+    try {
+      installation =
+          settings.home() == null
+              ? Installation.ofArchive(folder.resolve("lockstep"))
+              : new Installation(settings.home());
+      cluster.prepareEach(this::prepare);
+      cluster.local.startAll();
+      balancer = new Balancer(front, cluster.nodes, folder);
+      enforcePermissions();
+      lockstep("status").ok();
+      repair();
+    } catch (Exception | Error failed) {
+      cluster.close();
+      throw failed;
+    }
+  }
+
+  /**
+   * Restores the default heap, from which the sizes of a node's queues follow, and segment size.
+   */
+  private void prepare(TestNodeProcess node) throws IOException {
+    node.release(installation)
+        .withZooKeeper()
+        .environment(
+            "LOCKSTEP_JAVA_OPTS",
+            TestJvmOptions.TEXT.replaceFirst("-Xmx\\S+ -Xms\\S+", "-Xmx1g -Xms1g"))
+        .environment("LOCKSTEP_SEGMENT_MIB", "64");
+    disks.add(node);
+    links.add(cluster.hosts().host(node));
+  }
+
+  private void enforcePermissions() throws Exception {
+    administer("PUT", "/v1/users/" + ProcessCertificates.USER, "{\"roles\":[\"root\"]}");
+    administer("PUT", "/v1/roles/app", Application.ROLE);
+    administer("PUT", "/v1/users/" + Application.USER, "{\"roles\":[\"app\"]}");
+    administer("POST", "/v1/auth", "{\"mode\":\"enforce\"}");
+    Endpoint leader = Endpoint.of(cluster.leader());
+    try (HttpClient client = application.http()) {
+      HttpRequest foreign = Http.request("PUT", leader.uri("/v1/kv/other"), "x", BOUND).build();
+      assertEquals(403, Http.send(client, foreign).status());
+    }
+  }
+
+  List<Endpoint> nodes() {
+    return cluster.nodes.stream().map(Endpoint::of).toList();
+  }
+
+  /** Sends a request to the leader's socket, again while it is unavailable. It must succeed. */
+  Http.Answer administer(String method, String path, String body) {
+    String text =
+        Awaitility.await(method + " " + path)
+            .atMost(BOUND)
+            .pollDelay(Duration.ZERO)
+            .until(
+                () -> Curl.administrate(cluster.leader().data, method, path, body),
+                answer -> !answer.matches("(?s).* 50[34]"));
+    int end = text.lastIndexOf(' ');
+    int status = Integer.parseInt(text.substring(end + 1));
+    assertEquals(2, status / 100, method + " " + path + ": " + text);
+    return new Http.Answer(status, text.substring(0, end), null, null);
+  }
+
+  /**
+   * Starts the command line as an administrator, on the host and with the address of the balancer.
+   */
+  Program lockstep(String... arguments) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "LOCKSTEP_ENDPOINTS=" + balancer.endpoint.uri(""),
+                "LOCKSTEP_CERTS=" + folder.resolve("operator"),
+                installation.launcher()));
+    command.addAll(List.of(arguments));
+    return Program.on(front, folder, command);
+  }
+
+  /** Gives links and disks their usual properties, and waits until all nodes serve clients. */
+  void repair() throws IOException {
+    disks.set(settings.disk());
+    links.limitEachLink(settings.bandwidth());
+    cluster.healLinks();
+    cluster.local.startAll();
+    balancer.awaitAllNodes();
+  }
+
+  /** Copies the whole log of each node, also of former members, to a new folder, and returns it. */
+  Path keepLogs(String name) throws IOException {
+    Path parent = Files.createDirectories(Path.of("target", "production").toAbsolutePath());
+    Path kept = Files.createTempDirectory(parent, name + "-");
+    for (TestNodeProcess node : cluster.local.all()) {
+      Files.writeString(
+          kept.resolve(node.id + ".log"),
+          node.logText(),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+    }
+    return kept;
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}
