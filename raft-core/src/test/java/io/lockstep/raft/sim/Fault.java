@@ -54,7 +54,11 @@ public enum Fault {
   /** Hundreds of concurrent writes exceed the queues. */
   OVERLOAD,
   /** Lease reads are switched on and off, and faults that endanger leases occur. */
-  LEASE_READS;
+  LEASE_READS,
+  /** All links have so little bandwidth that messages queue up. */
+  THIN_LINKS,
+  /** On all machines, each force blocks its thread, often for longer than an election timeout. */
+  SLOW_DISK_OF_ALL;
 
   /**
    * Whether this class is enabled from a separate random stream, so that it does not affect the
@@ -65,6 +69,8 @@ public enum Fault {
         || this == MEMBERSHIP
         || this == LOST_DISK
         || this == OVERLOAD
-        || this == LEASE_READS;
+        || this == LEASE_READS
+        || this == THIN_LINKS
+        || this == SLOW_DISK_OF_ALL;
   }
 }

@@ -41,7 +41,7 @@ final class Nemesis<R> {
     return switch (fault) {
       case LOSS, DUPLICATION, REORDERING, LATE_DELIVERY, DRIFT -> false;
       case FRESH_LEADER, ROT, MEMBERSHIP, LOST_DISK, LEASE_READS -> false;
-      case OVERLOAD -> true;
+      case OVERLOAD, THIN_LINKS, SLOW_DISK_OF_ALL -> true;
       case PARTITION, ONE_WAY_CUT, FLAPPING, FALSE_GONE, LAGGARD, TRANSFER -> true;
       case KILL, POWER_CUT, POWER_CUT_OF_ALL, PAUSE, STALL -> true;
       case SLOW_DISK, FAILING_FORCE, FULL_DISK -> true;
@@ -154,6 +154,8 @@ final class Nemesis<R> {
           victim.disk().slow(chance.between(1, 400) * MILLI, simulation.now() + duration() * 2);
       case FAILING_FORCE -> victim.disk().failForces();
       case FULL_DISK -> fullDisk(victim.disk());
+      case THIN_LINKS -> thinLinks();
+      case SLOW_DISK_OF_ALL -> slowDisks();
       case TRANSFER -> transfer();
       case OVERLOAD -> cluster.flood(victim);
       case LOSS, DUPLICATION, REORDERING, LATE_DELIVERY, DRIFT -> {}
@@ -256,6 +258,21 @@ final class Nemesis<R> {
           default -> loops.service();
         };
     loop.stallUntil(simulation.now() + duration());
+  }
+
+  private void thinLinks() {
+    cluster.network().bandwidth(1_000L << chance.below(8));
+    simulation.after(duration() * 2, () -> cluster.network().bandwidth(SimBandwidth.UNLIMITED));
+  }
+
+  private void slowDisks() {
+    long latency = chance.between(1, 2 * settings.raftOptions().electionTimeoutMillisMax()) * MILLI;
+    long nanos = duration() * 2;
+    for (SimNode<R> node : cluster.nodes()) {
+      SimDisk disk = node.disk();
+      disk.latency(chance.between(latency / 2, latency));
+      simulation.after(nanos, () -> disk.latency(0));
+    }
   }
 
   private void fullDisk(SimDisk disk) {

@@ -59,6 +59,9 @@ public record RunSettings(
     if (Chance.of(seed, "lease reads").oneIn(4)) {
       plan = plan.with(Fault.LEASE_READS);
     }
+    if (seed % 20 == 19) {
+      plan = plan.with(Fault.THIN_LINKS).with(Fault.SLOW_DISK_OF_ALL);
+    }
     return of(seed, chance, plan);
   }
 
@@ -183,12 +186,16 @@ public record RunSettings(
 
   /** Returns these settings with the default limits and timeouts. */
   public RunSettings withDefaultOptions() {
+    return withDefaultOptions(raftOptions.snapshots());
+  }
+
+  RunSettings withDefaultOptions(SnapshotOptions snapshots) {
     return new RunSettings(
         seed,
         nodes,
         plan,
         network,
-        RaftOptions.LAN.withSnapshots(raftOptions.snapshots()),
+        RaftOptions.LAN.withSnapshots(snapshots),
         NodeOptions.DEFAULT,
         faultNanos,
         faultGapNanos,

@@ -35,6 +35,7 @@ public final class SimCluster<R> {
   private IntConsumer onSend = from -> {};
   private Consumer<SimNode<R>> onFlood = node -> {};
   private boolean healed;
+  private boolean digests = true;
 
   SimCluster(
       Simulation simulation,
@@ -127,6 +128,25 @@ public final class SimCluster<R> {
     return bug;
   }
 
+  /** Leaves out the frequent digests of the whole state, which are too slow for a large one. */
+  void skipStateDigests() {
+    digests = false;
+  }
+
+  boolean comparesStates() {
+    return digests && bug.statesObserved();
+  }
+
+  /** Kills the processes that wait for a disk, so that no thread outlives the run. */
+  void endBlockedProcesses() {
+    for (SimNode<R> node : nodes) {
+      SimNode.Loops loops = node.loops();
+      if (loops != null && (loops.log().isBlocked() || loops.snapshots().isBlocked())) {
+        node.crash(false);
+      }
+    }
+  }
+
   LogFactory logs() {
     return logs;
   }
@@ -214,6 +234,7 @@ public final class SimCluster<R> {
     network.heal(settings.raftOptions().electionTimeoutMillisMin() * 1_000_000 / 20);
     for (SimNode<R> node : nodes) {
       node.disk().full(false);
+      node.disk().latency(0);
       node.disk().kill();
       if (node.lives() > 0) {
         simulation.after(chance.below(300_000_000), node::start);

@@ -32,6 +32,7 @@ final class SimCommitFile {
       @Override
       public void saveForced(CommitMark mark) throws IOException {
         save(mark);
+        disk.awaitForce(process);
         disk.failIfForcesDo();
         disk.operation(process, () -> forced = mark);
       }

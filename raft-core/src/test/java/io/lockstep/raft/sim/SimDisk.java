@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * #hardState} give each process its own access.
  *
  * <p>Operations take no time here. Their duration is drawn before the task of the log loop that
- * executes them ({@link #operationNanos}). A crash may come before or after each operation.
+ * executes them ({@link #operationNanos}). Only with a {@link #latency} does each force block its
+ * loop. A crash may come before or after each operation.
  */
 public final class SimDisk {
   private static final int SECTOR = 512;
@@ -43,6 +44,7 @@ public final class SimDisk {
   private SimFiles.@Nullable Content rottenSnapshot;
   private long slowUntil;
   private long slowNanos;
+  private long latencyNanos;
   private boolean full;
   private boolean used;
   private boolean forcesFail;
@@ -65,6 +67,30 @@ public final class SimDisk {
   void slow(long nanos, long time) {
     slowNanos = nanos;
     slowUntil = time;
+  }
+
+  /** Lets each further force block its loop for {@code nanos}; 0 ends that. */
+  void latency(long nanos) {
+    latencyNanos = nanos;
+  }
+
+  boolean hasLatency() {
+    return latencyNanos > 0;
+  }
+
+  /** Waits for the latency of one force. */
+  void awaitForce(SimProcess process) {
+    if (hasLatency() && process.alive()) {
+      BlockingTask.block(latencyNanos);
+    }
+  }
+
+  /** Replaces a small file. That takes a force of the new file, and one of its directory. */
+  private void replaceFile(SimProcess process, Runnable effect) throws IOException {
+    awaitForce(process);
+    awaitForce(process);
+    failIfForcesDo();
+    operation(process, effect);
   }
 
   /** Sets whether there is no space for another segment. */
@@ -153,8 +179,7 @@ public final class SimDisk {
 
       @Override
       public void save(HardState saved) throws IOException {
-        failIfForcesDo();
-        operation(process, () -> hardState = saved);
+        replaceFile(process, () -> hardState = saved);
       }
     };
   }
@@ -169,12 +194,12 @@ public final class SimDisk {
 
       @Override
       public void begin(PendingRepair begun) throws IOException {
-        failIfForcesDo();
-        operation(process, () -> repair = begun);
+        replaceFile(process, () -> repair = begun);
       }
 
       @Override
       public void end() throws IOException {
+        awaitForce(process);
         failIfForcesDo();
         operation(process, () -> repair = null);
       }
@@ -251,7 +276,7 @@ public final class SimDisk {
     int at = chance.below(chance.oneIn(4) ? file.length() : Math.min(file.length(), 4_000));
     int from = sector ? at / SECTOR * SECTOR : at;
     byte[] before = file.stable(from, sector ? SECTOR : 1);
-    byte[] seen = Arrays.copyOfRange(file.bytes(), from, from + before.length);
+    byte[] seen = file.bytes().read(from, before.length);
     byte[] altered = before.clone();
     for (int i = 0; i < altered.length; i++) {
       altered[i] = sector ? 0 : (byte) (altered[i] ^ 1 << chance.below(8));
@@ -261,7 +286,7 @@ public final class SimDisk {
     List<Entry> left = SimRot.found(stableCopy().segments(new SimProcess(0, 0)), owner);
     if (whole != null && left != null && !left.equals(whole)) {
       file.rot(from, before);
-      System.arraycopy(seen, 0, file.bytes(), from, seen.length);
+      file.bytes().write(from, seen);
       return false;
     }
     rottenFile = file;
@@ -387,12 +412,13 @@ public final class SimDisk {
       if (length <= 0) {
         return 0;
       }
-      target.put(file.bytes(), (int) position, length);
+      target.put(file.bytes().read((int) position, length));
       return length;
     }
 
     @Override
     public void force() throws IOException {
+      awaitForce(process);
       forces++;
       if (forcesFail) {
         file.failForce();
@@ -403,8 +429,7 @@ public final class SimDisk {
 
     @Override
     public void rewrite(long from, long toExclusive) throws IOException {
-      byte[] data = new byte[(int) (toExclusive - from)];
-      System.arraycopy(file.bytes(), (int) from, data, 0, data.length);
+      byte[] data = file.bytes().read((int) from, (int) (toExclusive - from));
       operation(process, () -> file.write((int) from, data));
       force();
     }

@@ -9,12 +9,13 @@ final class SimFile {
   private static final int SECTOR = 512;
 
   final long number;
+  private final int size;
 
   /** The bytes that processes read. */
-  private final byte[] bytes;
+  private final SparseBytes bytes;
 
   /** The bytes that are certainly on the disk. */
-  private final byte[] stable;
+  private final SparseBytes stable;
 
   private final List<Range> dirty = new ArrayList<>();
 
@@ -23,22 +24,23 @@ final class SimFile {
 
   SimFile(long number, int blockBytes) {
     this.number = number;
-    bytes = new byte[blockBytes];
-    stable = new byte[blockBytes];
+    size = blockBytes;
+    bytes = new SparseBytes(blockBytes);
+    stable = new SparseBytes(blockBytes);
   }
 
   private record Range(int from, int toExclusive) {}
 
   int length() {
-    return bytes.length;
+    return size;
   }
 
-  byte[] bytes() {
+  SparseBytes bytes() {
     return bytes;
   }
 
   void write(int position, byte[] data) {
-    System.arraycopy(data, 0, bytes, position, data.length);
+    bytes.write(position, data);
     Range range = new Range(position, position + data.length);
     dirty.add(range);
     lost.removeIf(other -> other.from >= range.from && other.toExclusive <= range.toExclusive);
@@ -46,26 +48,26 @@ final class SimFile {
 
   /** Returns the file after a power cut in which all unforced writes are lost. */
   SimFile stableCopy() {
-    SimFile copy = new SimFile(number, bytes.length);
-    System.arraycopy(stable, 0, copy.bytes, 0, stable.length);
-    System.arraycopy(stable, 0, copy.stable, 0, stable.length);
+    SimFile copy = new SimFile(number, size);
+    copy.bytes.copy(stable, 0, size);
+    copy.stable.copy(stable, 0, size);
     return copy;
   }
 
   /** Replaces bytes from {@code from} on, in the page cache and on the disk. */
   void rot(int from, byte[] altered) {
-    System.arraycopy(altered, 0, bytes, from, altered.length);
-    System.arraycopy(altered, 0, stable, from, altered.length);
+    bytes.write(from, altered);
+    stable.write(from, altered);
   }
 
   /** Returns bytes that are on the disk. */
   byte[] stable(int from, int length) {
-    return Arrays.copyOfRange(stable, from, Math.min(stable.length, from + length));
+    return stable.read(from, Math.min(size - from, length));
   }
 
   void force() {
     for (Range range : dirty) {
-      System.arraycopy(bytes, range.from, stable, range.from, range.toExclusive - range.from);
+      stable.copy(bytes, range.from, range.toExclusive - range.from);
     }
     dirty.clear();
   }
@@ -77,7 +79,7 @@ final class SimFile {
 
   /** Cuts the power: any part of the unforced writes may be lost. */
   void cutPower(Chance chance) {
-    boolean[] unsettled = new boolean[bytes.length / SECTOR + 1];
+    boolean[] unsettled = new boolean[size / SECTOR + 1];
     dirty.addAll(lost);
     for (Range range : dirty) {
       int last = (range.toExclusive - 1) / SECTOR;
@@ -86,7 +88,7 @@ final class SimFile {
     keepSome(chance, unsettled);
     dirty.clear();
     lost.clear();
-    System.arraycopy(stable, 0, bytes, 0, bytes.length);
+    bytes.copy(stable, 0, size);
   }
 
   /** Persists none, all, a prefix or a random subset of the unsettled sectors. Some are torn. */
@@ -107,9 +109,9 @@ final class SimFile {
           };
       if (keep) {
         int from = sector * SECTOR;
-        int length = Math.min(SECTOR, bytes.length - from);
+        int length = Math.min(SECTOR, size - from);
         int whole = chance.oneIn(8) ? chance.below(length + 1) : length;
-        System.arraycopy(bytes, from, stable, from, whole);
+        stable.copy(bytes, from, whole);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.lockstep.raft.sim;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,22 +30,32 @@ final class SimFiles {
   /** The bytes of a file that is written from its beginning to its end. */
   static final class Content {
     private byte[] bytes = new byte[0];
+
+    /** What follows {@link #bytes}. It is joined at the next read, not at each write. */
+    private final List<byte[]> appended = new ArrayList<>();
+
+    private int size;
     private int forced;
     private boolean lost;
 
     byte[] bytes() {
+      if (!appended.isEmpty()) {
+        ByteBuffer joined = ByteBuffer.allocate(size).put(bytes);
+        appended.forEach(joined::put);
+        appended.clear();
+        bytes = joined.array();
+      }
       return bytes;
     }
 
     void append(byte[] more) {
-      int length = bytes.length;
-      bytes = Arrays.copyOf(bytes, length + more.length);
-      System.arraycopy(more, 0, bytes, length, more.length);
+      appended.add(more);
+      size += more.length;
     }
 
     /** After a failed force, later forces do not make the file durable. */
     void force() {
-      forced = lost ? forced : bytes.length;
+      forced = lost ? forced : size;
     }
 
     void failForce() {
@@ -53,20 +64,23 @@ final class SimFiles {
 
     /** Replaces the contents by shortened or altered ones. */
     void rot(byte[] altered) {
+      appended.clear();
       bytes = altered;
+      size = altered.length;
       forced = Math.min(forced, altered.length);
     }
 
     private void cutPower(Chance chance) {
       int way = chance.below(3);
-      int length = way == 0 ? forced : bytes.length;
-      byte[] left = Arrays.copyOf(bytes, length);
+      int length = way == 0 ? forced : size;
+      byte[] left = Arrays.copyOf(bytes(), length);
       for (int from = forced; way == 2 && from < length; from += SECTOR) {
         if (chance.oneIn(2)) {
           Arrays.fill(left, from, Math.min(length, from + SECTOR), (byte) 0);
         }
       }
       bytes = left;
+      size = length;
       forced = length;
     }
   }
@@ -119,7 +133,7 @@ final class SimFiles {
   }
 
   private boolean unsettled(Content content) {
-    return content.forced < content.bytes.length;
+    return content.forced < content.size;
   }
 
   private void change(NameChange change) {

@@ -44,12 +44,35 @@ final class SimLogs {
       RepairStore repairs,
       RepairPolicy policy)
       throws IOException {
-    SimDisk disk = node.disk();
-    JournalOptions options = options(owner(node), !disk.wasUsed());
+    JournalOptions options = options(owner(node), !node.disk().wasUsed());
+    return openWith(options, node, segments, background, repairs, policy);
+  }
+
+  /** Opens a log whose segments are just large enough for the largest entries of a real node. */
+  static LogStore openLarge(
+      SimNode<?> node,
+      SegmentStore segments,
+      VirtualLoop background,
+      RepairStore repairs,
+      RepairPolicy policy)
+      throws IOException {
+    JournalOptions standard = JournalOptions.standard(owner(node), !node.disk().wasUsed());
+    JournalOptions options = standard.withSegmentBytes(standard.firstSegmentBytes());
+    return openWith(options, node, segments, background, repairs, policy);
+  }
+
+  private static LogStore openWith(
+      JournalOptions options,
+      SimNode<?> node,
+      SegmentStore segments,
+      VirtualLoop background,
+      RepairStore repairs,
+      RepairPolicy policy)
+      throws IOException {
     LogStore journal =
         SegmentedJournal.openRepaired(
             segments, options, background::execute, node.clock()::nanoTime, repairs, policy);
-    disk.used();
+    node.disk().used();
     return journal;
   }
 }

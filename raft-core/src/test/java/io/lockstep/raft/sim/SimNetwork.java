@@ -3,7 +3,9 @@ package io.lockstep.raft.sim;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.codec.MessageCodec;
 import io.lockstep.raft.peer.Door;
+import io.lockstep.raft.peer.PeerOptions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SimNetwork {
   private static final int HELD_MAX = 64;
   private static final long BREAK_NANOS = 100_000_000;
+  private static final long QUEUE_BYTES_MAX = PeerOptions.Limits.DEFAULT.outgoingBytesMax();
 
   private final Simulation simulation;
   private final Chance chance;
@@ -27,6 +30,9 @@ final class SimNetwork {
   private final MessageObserver observer;
   private boolean healed;
   private long delayNanos;
+  private long distanceNanos;
+  private long snapshotStallNanos = 3_000_000_000L;
+  private long snapshotBytes;
   private long delivered;
   private final FaultTally done = new FaultTally();
 
@@ -47,7 +53,7 @@ final class SimNetwork {
     links = new Link[ids.size()][ids.size()];
     for (Link[] row : links) {
       for (int to = 0; to < row.length; to++) {
-        row[to] = new Link();
+        row[to] = new Link(new SimBandwidth(simulation));
       }
     }
   }
@@ -66,6 +72,45 @@ final class SimNetwork {
     long lastArrival;
     long latestArrival;
     final Deque<Runnable> held = new ArrayDeque<>();
+    final SimBandwidth bandwidth;
+
+    Link(SimBandwidth bandwidth) {
+      this.bandwidth = bandwidth;
+    }
+
+    void disconnect() {
+      up = false;
+      bandwidth.messages.reset();
+    }
+  }
+
+  /** Limits each direction of each link. */
+  void bandwidth(long bytesPerSecond) {
+    for (Link[] row : links) {
+      for (Link link : row) {
+        link.bandwidth.limit(bytesPerSecond);
+      }
+    }
+  }
+
+  /** Adds a constant time to each one-way delay. */
+  void distance(long nanos) {
+    distanceNanos = nanos;
+  }
+
+  /** Ends all faults, and lets the transfer of a snapshot stall for as long as a real node does. */
+  void makeReliable() {
+    heal(delayNanos);
+    snapshotStallNanos = PeerOptions.Times.DEFAULT.snapshotStallMillis() * 1_000_000;
+  }
+
+  /** The time without progress after which the transfer of a snapshot breaks. */
+  long snapshotStallNanos() {
+    return snapshotStallNanos;
+  }
+
+  long snapshotBytes() {
+    return snapshotBytes;
   }
 
   int indexOf(NodeId id) {
@@ -116,7 +161,7 @@ final class SimNetwork {
     ends[node] = null;
     for (int peer = 0; peer < size(); peer++) {
       if (peer != node) {
-        links[node][peer].up = false;
+        links[node][peer].disconnect();
         boolean refused = !silently && profile.refuses();
         long noticed =
             refused ? chance.delay(300_000) : chance.between(500_000_000, 3_000_000_000L);
@@ -156,6 +201,7 @@ final class SimNetwork {
    */
   void heal(long delayNanosMax) {
     healed = true;
+    bandwidth(SimBandwidth.UNLIMITED);
     delayNanos = Math.min(delayNanos, delayNanosMax);
     for (int from = 0; from < size(); from++) {
       for (int to = 0; to < size(); to++) {
@@ -212,7 +258,7 @@ final class SimNetwork {
           nanos,
           () -> {
             if (ends[at] == end && link.up && link.connection == connection) {
-              link.up = false;
+              link.disconnect();
               simulation.trace().note(simulation.now(), at, "disconnected", peer, 0);
               end.deliver(receiver -> receiver.onDisconnected(ids.get(peer)));
               connectLater(at, peer);
@@ -235,10 +281,11 @@ final class SimNetwork {
     if (!links[from][to].up || !opens(doors[from], doors[to])) {
       return;
     }
-    transmit(from, to, receiver -> receiver.onMessage(sender, message));
+    int bytes = MessageCodec.sizeMax(message);
+    enqueue(from, to, bytes, receiver -> receiver.onMessage(sender, message));
     if (!healed && chance.permille(profile.duplicatePermille())) {
       done.count(Fault.DUPLICATION);
-      transmit(from, to, receiver -> receiver.onMessage(sender, message));
+      enqueue(from, to, bytes, receiver -> receiver.onMessage(sender, message));
     }
   }
 
@@ -247,8 +294,26 @@ final class SimNetwork {
       return false;
     }
     NodeId sender = ids.get(from);
-    transmit(from, to, receiver -> receiver.onService(sender, payload));
+    return enqueue(from, to, payload.length(), receiver -> receiver.onService(sender, payload));
+  }
+
+  /** Returns false if the send queue is full. */
+  private boolean enqueue(int from, int to, int bytes, SimTransport.Delivery delivery) {
+    SimBandwidth.Connection connection = links[from][to].bandwidth.messages;
+    if (connection.waitingBytes() + bytes > QUEUE_BYTES_MAX) {
+      return false;
+    }
+    SimTransport end = ends[to];
+    if (end != null) {
+      connection.write(bytes, () -> transmit(from, to, end, delivery));
+    }
     return true;
+  }
+
+  /** Like {@link #carry}, for a step whose bytes share the bandwidth with the messages. */
+  void carryChunk(int from, int to, int bytes, Runnable arrive, Runnable broken) {
+    snapshotBytes += bytes;
+    links[from][to].bandwidth.snapshots.write(bytes, () -> carry(from, to, arrive, broken));
   }
 
   /**
@@ -265,7 +330,7 @@ final class SimNetwork {
       return;
     }
     simulation.after(
-        chance.delay(delayNanos),
+        distanceNanos + chance.delay(delayNanos),
         () -> {
           if (link.cut || ends[to] != end) {
             simulation.after(chance.delay(BREAK_NANOS), broken);
@@ -279,12 +344,8 @@ final class SimNetwork {
     return ends[node];
   }
 
-  private void transmit(int from, int to, SimTransport.Delivery delivery) {
+  private void transmit(int from, int to, SimTransport end, SimTransport.Delivery delivery) {
     Link link = links[from][to];
-    SimTransport end = ends[to];
-    if (end == null) {
-      return;
-    }
     Door sender = doors[from];
     if (!healed && chance.permille(profile.lossPermille())) {
       done.count(Fault.LOSS);
@@ -298,7 +359,7 @@ final class SimNetwork {
             arriveAt(end, sender, delivery);
           }
         };
-    long arrival = simulation.now() + chance.delay(delayNanos);
+    long arrival = simulation.now() + distanceNanos + chance.delay(delayNanos);
     if (healed || !profile.reorder()) {
       arrival = Math.max(arrival, link.lastArrival + 1);
       link.lastArrival = arrival;

@@ -77,6 +77,51 @@ class SimNetworkTest {
   }
 
   @Test
+  void aMessageWaitsForTheBytesBeforeIt() {
+    SimNetwork network = network(profile(0, 0, false, 0));
+    Transport sender = connect(network);
+    network.bandwidth(100_000);
+    network.distance(50_000_000);
+    assertTrue(sender.sendService(B, Bytes.utf8("x".repeat(100_000))));
+    sendAll(sender, 1);
+    run(1_040);
+    assertEquals(0, services.size() + terms.size());
+    run(20);
+    assertEquals(2, services.size() + terms.size());
+  }
+
+  @Test
+  void aSnapshotTakesHalfOfTheBandwidthAlsoBesideSmallMessages() {
+    SimNetwork network = network(profile(0, 0, false, 0));
+    Transport sender = connect(network);
+    network.makeReliable();
+    network.bandwidth(1_000_000);
+    network.carryChunk(0, 1, 1_000_000, () -> services.add("chunk"), () -> disconnects++);
+    for (int i = 0; i < 2_000; i++) {
+      assertTrue(sender.sendService(B, Bytes.utf8("x".repeat(1_000))));
+    }
+    run(2_500);
+    assertEquals(1_000, services.indexOf("chunk"), 40);
+    assertEquals(1_500, services.size(), 5);
+  }
+
+  @Test
+  void theSendQueueIsBoundedAndEndsWithItsProcess() {
+    SimNetwork network = network(profile(0, 0, false, 0));
+    Transport sender = connect(network);
+    network.bandwidth(1 << 20);
+    Bytes mebibyte = Bytes.utf8("x".repeat(1 << 20));
+    for (int i = 0; i < 32; i++) {
+      assertTrue(sender.sendService(B, mebibyte));
+    }
+    assertFalse(sender.sendService(B, mebibyte));
+    run(1_500);
+    network.detach(0, false);
+    run(60_000);
+    assertEquals(1, services.size());
+  }
+
+  @Test
   void aReliableNetworkDeliversAllMessagesInOrder() {
     Transport sender = connect(network(profile(0, 0, false, 0)));
     sendAll(sender, 200);

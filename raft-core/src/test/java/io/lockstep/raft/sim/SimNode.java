@@ -54,6 +54,7 @@ public final class SimNode<R> {
   private final Chance chance;
   private long lives;
   private boolean retryScheduled;
+  private boolean keptDown;
   private @Nullable Life<R> life;
 
   SimNode(SimCluster<R> cluster, int index, NodeId id) {
@@ -180,9 +181,14 @@ public final class SimNode<R> {
     return life == null ? null : life.loops;
   }
 
+  /** Sets whether {@link #start} does nothing. */
+  void keepDown(boolean down) {
+    keptDown = down;
+  }
+
   /** Starts the process unless it is running. If it crashes during its recovery, it stays down. */
   void start() {
-    if (life != null) {
+    if (life != null || keptDown) {
       return;
     }
     if (settings.losesDisks() && !directory.mayStart(cluster.invariants().membership())) {
@@ -227,6 +233,8 @@ public final class SimNode<R> {
         cluster.network().attach(index, process, settings.losesDisks() ? directory.door() : null);
     String joinedAs = settings.losesDisks() ? directory.joinedAs() : null;
     Loops loops = loops(process);
+    loops.log.mayBlockWhile(disk::hasLatency);
+    loops.snapshots.mayBlockWhile(disk::hasLatency);
     end.snapshotLoop(loops.snapshots);
     dying = process;
     SegmentStore segments = cluster.bug().segments(disk.segments(process));
@@ -273,7 +281,7 @@ public final class SimNode<R> {
                 cluster.bug().stateMachine(service.stateMachine(), index),
                 cluster.invariants(),
                 index,
-                cluster.bug().statesObserved()),
+                cluster.comparesStates()),
             new NodeParts.Loops(loops.raft, loops.log, loops.apply, loops.snapshots),
             clock,
             lives,
@@ -379,7 +387,10 @@ public final class SimNode<R> {
     if (raft == null) {
       return;
     }
-    cluster.invariants().restarts().observe(index, raft);
+    cluster
+        .invariants()
+        .restarts()
+        .observe(index, raft, life != null && life.loops.log.isBlocked());
     RaftStatus status = raft.status();
     if (status != seen) {
       seen = status;
@@ -408,6 +419,8 @@ public final class SimNode<R> {
       disk.kill();
     }
     if (ended != null) {
+      ended.loops.log.abortBlocked();
+      ended.loops.snapshots.abortBlocked();
       ended.service.ended();
     }
     cluster.restartLater(this);

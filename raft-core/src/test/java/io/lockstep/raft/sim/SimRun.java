@@ -74,7 +74,9 @@ public final class SimRun<R> {
     if (cluster.invariants().violation() == null) {
       workload.checkEnd();
     }
-    return report();
+    RunReport report = report();
+    cluster.endBlockedProcesses();
+    return report;
   }
 
   private void runUntil(long time) {

@@ -69,6 +69,7 @@ final class SimSnapshotDirectory implements SnapshotDirectory {
 
   @Override
   public void forceNames() throws IOException {
+    disk.awaitForce(process);
     disk.failIfForcesDo();
     disk.operation(process, files::forceNames);
   }
@@ -110,6 +111,7 @@ final class SimSnapshotDirectory implements SnapshotDirectory {
 
     @Override
     public void force() throws IOException {
+      disk.awaitForce(process);
       if (disk.forcesFail()) {
         content.failForce();
       }

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * for a while.
  */
 final class SimTransfer {
-  private static final long SILENCE_NANOS = 3_000_000_000L;
-
   private final Simulation simulation;
   private final SimNetwork network;
   private final SimTransport sender;
@@ -84,7 +82,9 @@ final class SimTransfer {
 
   private void sendChunk() throws IOException {
     Bytes chunk = source.next();
-    network.carry(sender.node(), to, () -> onTarget(() -> receiveChunk(chunk)), this::breakOff);
+    int bytes = chunk == null ? 0 : chunk.length();
+    network.carryChunk(
+        sender.node(), to, bytes, () -> onTarget(() -> receiveChunk(chunk)), this::breakOff);
   }
 
   private void receiveChunk(@Nullable Bytes chunk) throws IOException {
@@ -144,9 +144,9 @@ final class SimTransfer {
 
   private void watch() {
     simulation.after(
-        SILENCE_NANOS,
+        network.snapshotStallNanos(),
         () -> {
-          if (!over && simulation.now() - movedNanos >= SILENCE_NANOS) {
+          if (!over && simulation.now() - movedNanos >= network.snapshotStallNanos()) {
             breakOff();
           } else if (!over) {
             watch();
@@ -161,13 +161,12 @@ final class SimTransfer {
     }
     over = true;
     SimTransport end = target;
-    SnapshotSink open = sink;
     if (end != null) {
       end.snapshotLoop()
           .execute(
               () -> {
                 end.ends(this);
-                abort(open);
+                abort(sink);
               });
     }
     sender.snapshotLoop().execute(() -> finish(false));

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An event takes no time. The duration of an operation passes before its event: a force, for
  * example, takes its time before the task that reports it. So no code can see an effect too early,
- * not even through shared memory.
+ * not even through shared memory. A {@link BlockingTask} consists of several events.
  */
 public final class Simulation {
   private final Chance tieBreak;

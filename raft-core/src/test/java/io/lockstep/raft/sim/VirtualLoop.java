@@ -3,7 +3,9 @@ package io.lockstep.raft.sim;
 import io.lockstep.raft.node.Loop;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated thread that runs tasks one after the other. The duration of each task is drawn, and
@@ -18,6 +20,8 @@ public final class VirtualLoop implements Loop {
   private final Runnable afterEach;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private final Runnable wake = this::wake;
+  private BooleanSupplier mayBlock = () -> false;
+  private @Nullable BlockingTask blocked;
   private boolean running;
   private long stalledUntil;
 
@@ -47,6 +51,24 @@ public final class VirtualLoop implements Loop {
     stalledUntil = Math.max(stalledUntil, time);
   }
 
+  /** Runs each task that begins while the condition holds as a {@link BlockingTask}. */
+  void mayBlockWhile(BooleanSupplier condition) {
+    mayBlock = condition;
+  }
+
+  boolean isBlocked() {
+    return blocked != null;
+  }
+
+  /** Frees the thread of a blocked task, after the end of the process. */
+  void abortBlocked() {
+    BlockingTask task = blocked;
+    blocked = null;
+    if (task != null) {
+      task.abort();
+    }
+  }
+
   @Override
   public void execute(Runnable task) {
     if (!process.alive()) {
@@ -73,6 +95,18 @@ public final class VirtualLoop implements Loop {
     return process.runnable(Math.max(simulation.now(), stalledUntil));
   }
 
+  private void runTask() {
+    if (blocked == null && !mayBlock.getAsBoolean()) {
+      waiting.remove().run();
+      return;
+    }
+    BlockingTask task = blocked == null ? new BlockingTask(waiting.remove()) : blocked;
+    blocked = null;
+    if (!task.proceed()) {
+      blocked = task;
+    }
+  }
+
   private void wake() {
     if (!process.alive()) {
       waiting.clear();
@@ -84,12 +118,16 @@ public final class VirtualLoop implements Loop {
       return;
     }
     try {
-      waiting.remove().run();
+      runTask();
     } catch (Crash crash) {
       waiting.clear();
     }
     if (process.alive()) {
       afterEach.run();
+    }
+    if (blocked != null) {
+      simulation.after(blocked.waitNanos(), wake);
+      return;
     }
     running = !waiting.isEmpty();
     if (running) {

@@ -62,13 +62,17 @@ public final class RestartInvariants {
     recoverable[node] = 0;
   }
 
-  /** Checks a running node after each of its tasks. */
-  public void observe(int node, RaftNode<?> raft) {
+  /**
+   * Checks a running node after each of its tasks. A log loop that waits in a force is not idle.
+   */
+  public void observe(int node, RaftNode<?> raft, boolean logBlocked) {
     RecoveryStatus recovery = raft.recovery();
     if (recovery.isDone()) {
       require(FAILS_CLOSED, node, published[node], enforced[node]);
       require(RECOVERS, node, published[node], recoverable[node]);
-      if (published[node] > recoverable[node] && raft.stats().logOperationsQueued() == 0) {
+      if (!logBlocked
+          && published[node] > recoverable[node]
+          && raft.stats().logOperationsQueued() == 0) {
         recoverable[node] = published[node];
       }
     } else if (recovery == RecoveryStatus.UNVERIFIED) {

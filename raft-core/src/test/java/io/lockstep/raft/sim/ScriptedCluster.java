@@ -1,0 +1,96 @@
+package io.lockstep.raft.sim;
+
+import io.lockstep.raft.SnapshotOptions;
+import io.lockstep.raft.sim.check.Violation;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Three nodes with the default options, to which only those faults happen that a test causes.
+ *
+ * @param <R> the state machine's result
+ */
+public final class ScriptedCluster<R> implements AutoCloseable {
+  private static final long POLL_NANOS = 10_000_000;
+
+  private final Simulation simulation;
+  private final SimCluster<R> cluster;
+
+  /** Starts the nodes of {@link #settings}. */
+  public ScriptedCluster(RunSettings settings, SimService.Factory<R> services) {
+    simulation = new Simulation(settings.seed(), null);
+    cluster = new SimCluster<>(simulation, settings, PlantedBug.NONE, SimLogs::openLarge, services);
+    cluster.skipStateDigests();
+    cluster.network().makeReliable();
+    cluster.startAll();
+  }
+
+  public static RunSettings settings(long seed, SnapshotOptions snapshots) {
+    return RunSettings.calm(seed, 3).withDefaultOptions(snapshots);
+  }
+
+  public SimCluster<R> cluster() {
+    return cluster;
+  }
+
+  /** Limits each direction of each link. */
+  public void bandwidth(long bytesPerSecond) {
+    cluster.network().bandwidth(bytesPerSecond);
+  }
+
+  /** Adds a constant time to the round trip of each link. */
+  public void roundTrip(long nanos) {
+    cluster.network().distance(nanos / 2);
+  }
+
+  /** Lets each further fsync of the node block its thread for this time. */
+  public void diskLatency(SimNode<R> node, long nanos) {
+    node.disk().latency(nanos);
+  }
+
+  /** Kills a node. It stays down until {@link #start}. */
+  public void kill(SimNode<R> node) {
+    node.keepDown(true);
+    node.crash(false);
+  }
+
+  /** Starts a node unless it runs. */
+  public void start(SimNode<R> node) {
+    node.keepDown(false);
+    node.start();
+  }
+
+  /** The bytes of snapshots that the nodes have sent to each other. */
+  public long snapshotBytes() {
+    return cluster.network().snapshotBytes();
+  }
+
+  /** Lets time pass, and fails at the first violation of an invariant. */
+  public void runFor(long nanos) {
+    long end = simulation.now() + nanos;
+    boolean more = true;
+    while (more) {
+      more = simulation.step(end);
+      Violation violation = cluster.invariants().violation();
+      if (violation != null) {
+        throw new AssertionError("seed " + cluster.settings().seed() + ": " + violation, violation);
+      }
+    }
+  }
+
+  /** Lets time pass until the condition holds. False if it does not hold in time. */
+  public boolean runUntil(BooleanSupplier condition, long nanosMax) {
+    long end = simulation.now() + nanosMax;
+    while (!condition.getAsBoolean()) {
+      if (simulation.now() >= end) {
+        return false;
+      }
+      runFor(POLL_NANOS);
+    }
+    return true;
+  }
+
+  @Override
+  public void close() {
+    cluster.endBlockedProcesses();
+  }
+}
