@@ -8,7 +8,8 @@ package io.lockstep.raft;
  *     grants no vote for this long after it last heard from its leader
  * @param electionTimeoutMillisMax the upper end
  * @param appendBytesMax the maximum size of one message to a follower
- * @param inflightMessagesMax unacknowledged messages per follower
+ * @param inflightMessagesMax unacknowledged messages per follower. A slow disk acknowledges nothing
+ *     for seconds, and an entry that waits for room misses a whole write of that disk
  * @param inflightBytesMax unacknowledged bytes per follower
  * @param tailBytesMax the maximum size of the entries kept in memory; older entries are read from
  *     the journal
@@ -33,11 +34,11 @@ public record RaftOptions(
 
   /** Presets for members in one data center. */
   public static final RaftOptions LAN =
-      new RaftOptions(100, 500, 1_000, 1 << 20, 64, 8 << 20, 64 << 20, 8 << 20, 4_096, 1_000);
+      new RaftOptions(100, 500, 1_000, 1 << 20, 2_048, 8 << 20, 64 << 20, 8 << 20, 4_096, 1_000);
 
   /** Presets for members in different regions, with a round trip of up to 300 ms. */
   public static final RaftOptions WAN =
-      new RaftOptions(500, 3_000, 6_000, 1 << 20, 256, 32 << 20, 64 << 20, 8 << 20, 4_096, 1_000);
+      new RaftOptions(500, 3_000, 6_000, 1 << 20, 2_048, 32 << 20, 64 << 20, 8 << 20, 4_096, 1_000);
 
   /** An election timeout should last at least this many round trips. */
   private static final int ROUND_TRIPS = 10;

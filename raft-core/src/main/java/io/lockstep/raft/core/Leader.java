@@ -24,6 +24,7 @@ final class Leader extends Role {
   private final LeadershipTransfer transfer;
   private final Reconfiguration reconfiguration;
   private final StateComparison comparison;
+  private final DiskComparison disks;
   private final StepDownPolicy stepDown;
   private MembershipView view;
   private long heartbeatDueNanos;
@@ -40,7 +41,8 @@ final class Leader extends Role {
     LeaderLease lease = member.components.lease(term);
     this.reads = member.components.reads(term, lease);
     this.transfer = new LeadershipTransfer(member, replication, lease);
-    this.stepDown = new StepDownPolicy(member, replication, transfer);
+    this.disks = new DiskComparison(member, replication);
+    this.stepDown = new StepDownPolicy(member, replication, transfer, disks);
     this.reconfiguration = member.components.reconfiguration(term, proposals);
     this.comparison = member.components.comparison(member, replication);
     this.view = member.view;
@@ -137,7 +139,7 @@ final class Leader extends Role {
 
   @Override
   void logFlushed() {
-    stepDown.logFlushed();
+    disks.endStall();
     advanceCommit();
   }
 
@@ -173,6 +175,7 @@ final class Leader extends Role {
     replication.appended(peer, message);
     peer.catchUp.answered(peer.progress.match(), member.log.lastIndex(), member.nowNanos);
     advanceCommit();
+    disks.acknowledged();
     sendCommitIfIdle();
     reads.answered();
     transfer.sendTimeoutNow();
@@ -244,6 +247,11 @@ final class Leader extends Role {
       if (clock.stampDue(member.log, due, idleMillis)) {
         proposals.appendEmpty();
         clock.stamped(member.log.lastIndex());
+        replicate();
+      }
+      if (stepDown.probeDue()) {
+        proposals.appendEmpty();
+        disks.probed();
         replicate();
       }
       if (reconfiguration.promote()) {

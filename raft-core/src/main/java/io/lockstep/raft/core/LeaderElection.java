@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * #boundByLease}.
  */
 class LeaderElection {
+  /** The longest extension for slow disks, in maximum election timeouts. */
+  private static final int EXTENSION_TIMEOUTS_MAX = 10;
+
   private final RaftContext member;
   private final SplitMix random;
   private final long startNanos;
@@ -37,6 +40,17 @@ class LeaderElection {
   void restartTimer() {
     long spread = member.electionNanosMax - member.electionNanosMin;
     deadlineNanos = member.nowNanos + member.electionNanosMin + random.below(spread);
+  }
+
+  /**
+   * Extends the timeout after this node has stored its term and vote in {@code storeNanos}. The
+   * other voters may need as long for theirs, behind a write that is in progress.
+   */
+  void extendTimer(long storeNanos) {
+    long left =
+        Math.clamp(deadlineNanos + storeNanos - member.nowNanos, 0, member.electionNanosMax);
+    long forOthers = Math.min(2 * storeNanos, EXTENSION_TIMEOUTS_MAX * member.electionNanosMax);
+    deadlineNanos = member.nowNanos + left + forOthers;
   }
 
   /** Records a message from a leader. This node's answer may renew the leader's lease. */

@@ -27,6 +27,9 @@ public class RaftCore {
   private final LeaderElection elections;
   private final RoleTransitions roles;
 
+  /** The start of the last step at which term and vote were durable. */
+  private long durableNanos;
+
   /** Starts as a follower; a lone voter campaigns at its first {@link Input.Tick}. */
   public RaftCore(CoreStart start) {
     this(start, new ComponentFactory());
@@ -115,6 +118,9 @@ public class RaftCore {
     long gap = nowNanos - member.nowNanos;
     Invariant.check(gap >= 0, "a monotonic clock never goes back", nowNanos, member.nowNanos);
     member.nowNanos = nowNanos;
+    if (member.outbox.durable()) {
+      durableNanos = nowNanos;
+    }
     if (role() instanceof Leader leader) {
       leader.advance(gap);
     } else if (gap > member.electionNanosMin && !member.alone()) {
@@ -133,11 +139,16 @@ public class RaftCore {
       if (!leader.tick()) {
         roles.becomeFollower(member.term());
       }
-    } else if (elections.timedOut() && !member.snapshots.restoring()) {
+    } else if (elections.timedOut() && !member.snapshots.restoring() && !storesVote()) {
       roles.timedOut();
     } else if (role() instanceof Follower follower) {
       follower.reads().tick();
     }
+  }
+
+  /** An election does not time out while it waits for this node's own disk. */
+  private boolean storesVote() {
+    return !member.outbox.durable() && role().knownLeader() == null;
   }
 
   private void peerGone(NodeId peer) {
@@ -168,6 +179,9 @@ public class RaftCore {
   /** A candidate's own vote counts once it is durable. */
   private void hardStateFlushed(HardState hardState) {
     member.outbox.flushed(hardState);
+    if (member.outbox.durable() && role().knownLeader() == null) {
+      elections.extendTimer(member.since(durableNanos));
+    }
     if (role() instanceof Candidate candidate && member.outbox.durable()) {
       roles.voted(candidate.votes.record(member.self, true));
     }
@@ -363,8 +377,9 @@ public class RaftCore {
   }
 
   private void voteAnswered(NodeId from, Message.VoteReply reply) {
-    if (reply.term() == member.term() && role() instanceof Candidate candidate) {
-      roles.voted(candidate.votes.record(from, reply.granted()));
+    Votes votes = role().votesOfTerm();
+    if (reply.term() == member.term() && votes != null) {
+      roles.voted(votes.record(from, reply.granted()));
     }
   }
 }

@@ -40,9 +40,17 @@ abstract sealed class Role
   static final class PreCandidate extends Role {
     final Votes votes;
 
-    PreCandidate(RaftContext member) {
+    private final @Nullable Votes votesOfTerm;
+
+    PreCandidate(RaftContext member, @Nullable Votes votesOfTerm) {
       super(member);
       this.votes = member.components.preVotes(member.membership());
+      this.votesOfTerm = votesOfTerm;
+    }
+
+    @Override
+    @Nullable Votes votesOfTerm() {
+      return votesOfTerm;
     }
 
     @Override
@@ -61,12 +69,26 @@ abstract sealed class Role
     }
 
     @Override
+    Votes votesOfTerm() {
+      return votes;
+    }
+
+    @Override
     RoleName name() {
       return RoleName.CANDIDATE;
     }
   }
 
   abstract RoleName name();
+
+  /**
+   * The votes for this node in the current term; null if it cannot win that term. A candidate that
+   * has timed out keeps them while it asks for pre-votes, which change no state. So it still wins
+   * if a voter's disk takes longer than the election timeout.
+   */
+  @Nullable Votes votesOfTerm() {
+    return null;
+  }
 
   /** The leader of this term; null if this node does not know one. */
   @Nullable NodeId knownLeader() {

@@ -87,7 +87,7 @@ final class RoleTransitions {
   private void becomePreCandidate() {
     role.close();
     elections.restartTimer();
-    PreCandidate candidate = new PreCandidate(member);
+    PreCandidate candidate = new PreCandidate(member, role.votesOfTerm());
     role = candidate;
     broadcast(new Message.PreVote(member.term() + 1, member.log.last()));
     preVoted(candidate.votes.record(member.self, true));

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * because another member would be a better leader.
  */
 final class StepDownPolicy {
+  /** After this many maximum election timeouts, a single faster voter is enough. */
+  private static final int LONG_STALL_TIMEOUTS = 3;
 
   private final RaftContext member;
   private final Replication replication;
   private final LeadershipTransfer transfer;
+  private final DiskComparison disks;
   private boolean removed;
-
-  /** When the log last completed a flush or had nothing to flush. */
-  private long flushNanos;
 
   /**
    * True from the end of a process pause until a quorum responds again. The leader then transfers
@@ -26,11 +26,15 @@ final class StepDownPolicy {
 
   private long resumedNanos;
 
-  StepDownPolicy(RaftContext member, Replication replication, LeadershipTransfer transfer) {
+  StepDownPolicy(
+      RaftContext member,
+      Replication replication,
+      LeadershipTransfer transfer,
+      DiskComparison disks) {
     this.member = member;
     this.replication = replication;
     this.transfer = transfer;
-    this.flushNanos = member.nowNanos;
+    this.disks = disks;
   }
 
   /** Called at the start of each step. {@code gapNanos} is the time since the previous step. */
@@ -41,12 +45,13 @@ final class StepDownPolicy {
       resumedNanos = member.nowNanos;
     }
     if (paused || member.log.flushed() == member.log.lastIndex()) {
-      flushNanos = member.nowNanos;
+      disks.endStall();
     }
   }
 
-  void logFlushed() {
-    flushNanos = member.nowNanos;
+  /** Whether the leader must append an empty entry for the {@link DiskComparison}. */
+  boolean probeDue() {
+    return diskSlow() && disks.needsProbe();
   }
 
   /**
@@ -77,7 +82,7 @@ final class StepDownPolicy {
       transfer.begin(null, TransferCause.PAUSED);
     } else if (member.stateCheck.diverged() && !transfer.pending()) {
       transfer.begin(null, TransferCause.DIVERGED);
-    } else if (diskStalled(member.electionNanosMin / 2)) {
+    } else if (diskSlow() && disks.isQuorumFaster()) {
       transfer.beginIfCaughtUp(TransferCause.DISK_SLOW);
     }
     return null;
@@ -119,15 +124,17 @@ final class StepDownPolicy {
   }
 
   /**
-   * Whether the disk has stalled for longer than the maximum election timeout. Always false for the
-   * cluster's only voter, because no other member could lead.
+   * Whether the disk has stalled, and another leader would do better. A single faster voter helps
+   * only if the others lack entries that this leader cannot read or send. It counts late, because
+   * its election may need the vote of a slow disk.
    */
   private boolean diskStalled() {
-    return diskStalled(member.electionNanosMax) && !member.alone();
+    return disks.stalled(member.electionNanosMax) && disks.isQuorumFaster()
+        || disks.stalled(LONG_STALL_TIMEOUTS * member.electionNanosMax) && disks.isAnyVoterFaster();
   }
 
-  private boolean diskStalled(long nanos) {
-    return member.log.flushed() < member.log.lastIndex() && member.since(flushNanos) > nanos;
+  private boolean diskSlow() {
+    return disks.stalled(member.electionNanosMin / 2);
   }
 
   /** After a pause of this process, the leader waits one minimum election timeout for answers. */

@@ -128,6 +128,10 @@ class FailoverPaperTest {
     subject.pass(250);
     assertTrue(subject.nothingSent(Message.TimeoutNow.class));
     subject.pass(10);
+    subject.matchAll(B);
+    subject.pause(1);
+    subject.matchAll(C);
+    subject.pass(10);
     assertEquals(new Message.TimeoutNow(1), subject.lastSent(C, Message.TimeoutNow.class));
     assertTrue(subject.sent(B, Message.TimeoutNow.class).isEmpty());
   }

@@ -64,7 +64,7 @@ class StepDownReasonTest {
     List<Effect> effects = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       leader.pause(100);
-      leader.matchAll(Subject.B);
+      leader.matchAll(Subject.B, Subject.C);
       effects.addAll(leader.step(new Input.Tick()));
     }
     assertEquals(

@@ -259,7 +259,9 @@ class TimePaperTest {
     subject.receive(B, new Message.Appended(2, 3, 0));
     subject.receive(C, new Message.Appended(2, 3, 0));
     assertEquals(new Outcome.Committed(3), subject.outcome(ticket));
-    passWithAnswers(subject, 1_000);
+    passWithAnswers(subject, 300);
+    subject.matchAll(C);
+    passWithAnswers(subject, 700);
     assertEquals(RoleName.LEADER, subject.role());
     subject.pass(20);
     assertEquals(RoleName.FOLLOWER, subject.role());
