@@ -60,6 +60,11 @@ final class SegmentWriter {
     return segment != null;
   }
 
+  /** The free bytes of the current segment. */
+  long remaining() {
+    return segment == null ? 0 : segment.remaining() - bufferedBytes;
+  }
+
   /** Whether the current segment has space for the entry and a mark after it. */
   boolean fits(Entry entry) {
     AppendableSegment current = segment;

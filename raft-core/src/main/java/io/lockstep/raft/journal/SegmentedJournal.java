@@ -7,6 +7,7 @@ import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.spi.PendingRepair;
 import io.lockstep.raft.spi.RepairStore;
+import io.lockstep.raft.storage.Disk;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -66,6 +67,12 @@ public final class SegmentedJournal implements LogStore {
   private boolean truncated;
 
   private boolean failed;
+
+  /** The size of the entries since the last {@link #force}. */
+  private long batchBytes;
+
+  /** The size of the entries of the last force if it was slow; otherwise 0. */
+  private long slowBatchBytes;
 
   private record Repair(RepairStore store, RepairPolicy policy) {}
 
@@ -210,6 +217,7 @@ public final class SegmentedJournal implements LogStore {
       return 0;
     }
     try {
+      beginSegmentEarly(appended);
       int count = 0;
       for (Entry entry : appended) {
         if (!writer.fits(entry) && !beginNextSegment()) {
@@ -217,6 +225,7 @@ public final class SegmentedJournal implements LogStore {
           break;
         }
         writer.add(entry);
+        batchBytes += RecordCodec.sizeOf(entry.payload().length());
         count++;
       }
       writer.flush();
@@ -225,6 +234,21 @@ public final class SegmentedJournal implements LogStore {
     } catch (IOException e) {
       failed = true;
       throw e;
+    }
+  }
+
+  /**
+   * A batch that spans two segments needs two forces, on all members at once. On slow disks
+   * renewals would time out. So a batch that is unlikely to fit begins in the next segment.
+   */
+  private void beginSegmentEarly(List<Entry> appended) throws IOException {
+    if (batchBytes == 0
+        && slowBatchBytes > 0
+        && !appended.isEmpty()
+        && writer.remaining()
+            < Math.min(options.recordBytesMax() + 2 * slowBatchBytes, options.segmentBytes() / 4)
+        && next.result() instanceof SegmentPreparation.Result.Ready) {
+      beginNextSegment();
     }
   }
 
@@ -317,7 +341,10 @@ public final class SegmentedJournal implements LogStore {
   public void force() throws IOException {
     checkUsable();
     try {
+      long began = nanoTime.getAsLong();
       writer.force();
+      slowBatchBytes = nanoTime.getAsLong() - began > Disk.SLOW_FORCE_NANOS ? batchBytes : 0;
+      batchBytes = 0;
     } catch (IOException e) {
       failed = true;
       throw e;

@@ -20,6 +20,9 @@ public interface Disk {
   /** The Linux names of copy-on-write file systems, which write each change to new blocks. */
   Set<String> COPY_ON_WRITE = Set.of("bcachefs", "btrfs", "zfs");
 
+  /** After a force of this duration, the log spends space or larger writes to save forces. */
+  long SLOW_FORCE_NANOS = 250_000_000;
+
   /** The size of one write of {@link #zeroFill}. */
   int ZERO_FILL_BYTES = 16 << 10;
 
@@ -96,11 +99,17 @@ public interface Disk {
     ByteBuffer zeroes = ByteBuffer.allocateDirect(ZERO_FILL_BYTES);
     long position = from;
     long forced = from;
+    long step = ZERO_FILL_FORCE_BYTES;
     while (position < toExclusive) {
       zeroes.clear().limit((int) Math.min(ZERO_FILL_BYTES, toExclusive - position));
       position += channel.write(zeroes, position);
-      if (position - forced >= ZERO_FILL_FORCE_BYTES) {
+      if (position - forced >= step) {
+        long began = System.nanoTime();
         channel.force(false);
+        // With slow forces and small steps, the log would fill a segment before the next one
+        // exists.
+        boolean slow = System.nanoTime() - began > SLOW_FORCE_NANOS;
+        step = slow ? 4L * ZERO_FILL_FORCE_BYTES : ZERO_FILL_FORCE_BYTES;
         forced = position;
       }
     }
