@@ -23,6 +23,10 @@ final class Inflights {
     return count == lasts.length || bytes >= bytesMax;
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   int count() {
     return count;
   }

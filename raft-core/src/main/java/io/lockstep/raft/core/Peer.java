@@ -1,6 +1,7 @@
 package io.lockstep.raft.core;
 
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RecentBytes;
 
 /** What a leader knows about another member. */
 final class Peer {
@@ -29,6 +30,9 @@ final class Peer {
   long commitSent;
 
   final CatchUp catchUp;
+
+  /** The size of the entries that it has acknowledged. */
+  final RecentBytes acknowledged = new RecentBytes();
 
   /** Whether its state differs from that of the majority. */
   boolean diverged;

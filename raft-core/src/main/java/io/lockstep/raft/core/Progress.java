@@ -144,6 +144,10 @@ sealed interface Progress {
       return !inflights.full();
     }
 
+    long bytesInFlight() {
+      return inflights.bytes();
+    }
+
     /** Entries up to {@code lastIndex} were sent. */
     void sent(long lastIndex, long weightBytes) {
       inflights.add(lastIndex, weightBytes);

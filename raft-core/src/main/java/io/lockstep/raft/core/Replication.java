@@ -26,6 +26,14 @@ import org.jspecify.annotations.Nullable;
 class Replication {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  /** A follower hears nothing until a message is complete, so a thin link needs short ones. */
+  private static final int SLICE_BYTES_MAX = 128 << 10;
+
+  /** The window of a follower that is behind, before its rate is known. */
+  private static final long CATCH_UP_BYTES_MIN = 512 << 10;
+
+  private static final long CATCH_UP_NANOS_MAX = 1_000 * NANOS_PER_MILLI;
+
   private final RaftContext member;
   private final RaftLog log;
   private List<Peer> peers;
@@ -109,7 +117,11 @@ class Replication {
     }
     switch (peer.progress) {
       case Probe probe -> peer.progress = probe.matched(message.match(), window());
-      case Replicate replicate -> replicate.matched(message.match());
+      case Replicate replicate -> {
+        long before = replicate.bytesInFlight();
+        replicate.matched(message.match());
+        recentBytes(peer, before - replicate.bytesInFlight());
+      }
       case Snapshot snapshot -> {
         snapshot.matched(message.match());
         if (snapshot.match() >= log.start().index()) {
@@ -203,7 +215,7 @@ class Replication {
         if (peer.progress instanceof Replicate replicate
             && replicate.next() == from
             && from > log.start().index()
-            && replicate.maySend()) {
+            && maySend(peer, replicate)) {
           stream(peer, replicate, entries);
         }
         sendPending(peer);
@@ -269,12 +281,29 @@ class Replication {
         }
       }
       case Replicate replicate -> {
-        while (replicate.next() <= log.lastIndex() && replicate.maySend() && peer.readFrom == 0) {
+        while (replicate.next() <= log.lastIndex()
+            && maySend(peer, replicate)
+            && peer.readFrom == 0) {
           streamNext(peer, replicate);
         }
       }
       case Snapshot snapshot -> send(peer, snapshot);
     }
+  }
+
+  /**
+   * The rate of commits says nothing about the link to a follower that lacks committed entries. Its
+   * window follows its own rate, because the answers for its clients wait behind these entries.
+   */
+  private boolean maySend(Peer peer, Replicate replicate) {
+    return replicate.maySend()
+        && (replicate.match() >= log.committed()
+            || replicate.bytesInFlight() < CATCH_UP_BYTES_MIN + recentBytes(peer, 0));
+  }
+
+  private long recentBytes(Peer peer, long addedBytes) {
+    long period = Math.min(member.electionNanosMin, CATCH_UP_NANOS_MAX);
+    return peer.acknowledged.add(addedBytes, member.nowNanos, period);
   }
 
   /** Whether the next entry to send is compacted. */
@@ -355,7 +384,8 @@ class Replication {
   }
 
   private List<Entry> slice(long from) {
-    return log.slice(from, log.lastIndex() + 1, member.options.appendBytesMax());
+    int bytesMax = Math.min(member.options.appendBytesMax(), SLICE_BYTES_MAX);
+    return log.slice(from, log.lastIndex() + 1, bytesMax);
   }
 
   private void send(Peer peer, long next, List<Entry> entries) {
