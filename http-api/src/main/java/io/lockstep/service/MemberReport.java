@@ -50,7 +50,8 @@ public record MemberReport(
     @Nullable Certificate certificate,
     String zone,
     String commit,
-    List<PredecessorMember> predecessorMembers) {
+    List<PredecessorMember> predecessorMembers,
+    Bottlenecks bottlenecks) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -135,7 +136,8 @@ public record MemberReport(
         tls == null ? null : Certificate.of(tls),
         host.zone(),
         host.commit(),
-        parts.transport().predecessorMembers());
+        parts.transport().predecessorMembers(),
+        Bottlenecks.of(parts, status.membership().members()));
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -172,6 +174,7 @@ public record MemberReport(
       NodeId node = member.node();
       out.text(member.host()).text(node == null ? "" : node.text()).text(member.cluster());
     }
+    bottlenecks.write(out);
     return out.toBytes();
   }
 
@@ -191,7 +194,8 @@ public record MemberReport(
         in.remaining() > 0 && in.bool() ? Certificate.read(in) : null,
         in.remaining() > 0 ? in.text() : "",
         in.remaining() > 0 ? in.text() : "",
-        in.remaining() > 0 ? predecessorMembers(in) : List.of());
+        in.remaining() > 0 ? predecessorMembers(in) : List.of(),
+        in.remaining() > 0 ? Bottlenecks.read(in) : Bottlenecks.NONE);
   }
 
   private static List<PredecessorMember> predecessorMembers(ByteReader in) {

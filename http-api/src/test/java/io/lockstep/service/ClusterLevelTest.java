@@ -78,6 +78,20 @@ class ClusterLevelTest {
 
   private static MemberReport reportOf(int levelMax) {
     return new MemberReport(
-        levelMax, 1, 1, 1, "1.0", 1 << 30, false, 5, -1, List.of(), null, "", "", List.of());
+        levelMax,
+        1,
+        1,
+        1,
+        "1.0",
+        1 << 30,
+        false,
+        5,
+        -1,
+        List.of(),
+        null,
+        "",
+        "",
+        List.of(),
+        Bottlenecks.NONE);
   }
 }

@@ -63,6 +63,8 @@ final class CoordinatorFixture {
   final KvStateMachine states = new KvStateMachine(this::published);
   final Coordinator coordinator;
   Room room = Room.AMPLE;
+  long forceNanos;
+  long term = 1;
   @Nullable NodeId leader = SELF;
   Membership membership = new Membership(List.of(SELF));
   boolean connected = true;
@@ -319,7 +321,7 @@ final class CoordinatorFixture {
       return new RaftStatus(
           SELF,
           leads ? RoleName.LEADER : RoleName.FOLLOWER,
-          1,
+          term,
           leader,
           1,
           new EntryId(1, index + proposed.size()),
@@ -342,6 +344,11 @@ final class CoordinatorFixture {
     @Override
     public Room room() {
       return room;
+    }
+
+    @Override
+    public long forceNanos() {
+      return forceNanos;
     }
 
     @Override

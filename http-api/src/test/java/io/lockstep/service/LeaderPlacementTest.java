@@ -35,7 +35,21 @@ class LeaderPlacementTest {
   private static Known report(String zone, long age, long staleness, boolean diskShort) {
     return new Known(
         new MemberReport(
-            3, 1, 1, 1, "", -1, diskShort, staleness, -1, List.of(), null, zone, "", List.of()),
+            3,
+            1,
+            1,
+            1,
+            "",
+            -1,
+            diskShort,
+            staleness,
+            -1,
+            List.of(),
+            null,
+            zone,
+            "",
+            List.of(),
+            Bottlenecks.NONE),
         age,
         0);
   }

@@ -73,7 +73,8 @@ class MemberReportsTest {
         own,
         "",
         commit,
-        List.of(replaced));
+        List.of(replaced),
+        Bottlenecks.NONE);
   }
 
   private void arrive(MemberReport report) {

@@ -28,6 +28,7 @@ import io.lockstep.service.Coordinator;
 import io.lockstep.service.MemberReport;
 import io.lockstep.service.MemberReports;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -183,11 +184,14 @@ public final class ClusterResource implements Resource {
       JsonWriter json, RaftStatus status, String leaderZone, @Nullable Authorization reader) {
     SortedMap<NodeId, String> zones = new TreeMap<>();
     SortedMap<NodeId, MemberReport> reports = new TreeMap<>();
+    List<String> bottlenecks = new ArrayList<>();
     for (NodeId member : status.membership().members()) {
       MemberReports.Known known = coordinator.reports().of(member);
       if (known != null) {
         reports.put(member, known.report());
         zones.put(member, known.report().zone());
+        bottlenecks.addAll(
+            BottleneckWarnings.of(member, known.report().bottlenecks(), known.ageMillis()));
       }
     }
     Instant now = Instant.ofEpochMilli(coordinator.wallMillis());
@@ -196,6 +200,7 @@ public final class ClusterResource implements Resource {
     json.name("warnings").beginArray();
     replaced.forEach(member -> json.value(PredecessorWarnings.of(member)));
     warnings.forEach(json::value);
+    bottlenecks.forEach(json::value);
     CertificateWarnings.of(reports, now).forEach(json::value);
     ZoneWarnings.of(status.membership().voters(), zones, leaderZone).forEach(json::value);
     BackupFields.warnings(coordinator.local().view(), now.toEpochMilli()).forEach(json::value);

@@ -7,6 +7,7 @@ import io.lockstep.http.fixture.TestCertificates;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
+import io.lockstep.service.Bottlenecks;
 import io.lockstep.service.MemberReport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +53,8 @@ class CertificateWarningsTest {
         certificate,
         "",
         "",
-        List.of());
+        List.of(),
+        Bottlenecks.NONE);
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

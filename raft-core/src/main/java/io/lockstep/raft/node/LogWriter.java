@@ -67,6 +67,7 @@ final class LogWriter {
   private final AtomicLong forces = new AtomicLong();
   private final AtomicLong forceNanos = new AtomicLong();
   private final AtomicLong forcedEntries = new AtomicLong();
+  private final ForceTime forceTime = new ForceTime();
   private volatile Room room = Room.AMPLE;
   private volatile int segments;
 
@@ -185,6 +186,10 @@ final class LogWriter {
 
   long forceNanos() {
     return forceNanos.get();
+  }
+
+  long recentForceNanos() {
+    return forceTime.nanos(clock.nanoTime());
   }
 
   long forcedEntries() {
@@ -308,9 +313,9 @@ final class LogWriter {
   }
 
   private void force() throws IOException {
-    long begin = clock.nanoTime();
+    forceTime.begin(clock.nanoTime());
     log.force();
-    long nanos = clock.nanoTime() - begin;
+    long nanos = forceTime.end(clock.nanoTime());
     unforced.forEach(report);
     unforced.clear();
     forces.incrementAndGet();

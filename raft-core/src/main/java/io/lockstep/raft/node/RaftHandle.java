@@ -48,6 +48,9 @@ public interface RaftHandle<R> {
   /** The level of free space on the log's disk. */
   Room room();
 
+  /** How long the log's disk takes for a force at present; 0 if the log is idle. */
+  long forceNanos();
+
   /** Transfers leadership to {@code to}, or to the most up-to-date member if null. */
   void transferLeadership(@Nullable NodeId to, TransferCause cause);
 

@@ -267,6 +267,11 @@ public final class RaftNode<R> implements RaftHandle<R> {
     return log.room();
   }
 
+  @Override
+  public long forceNanos() {
+    return log.recentForceNanos();
+  }
+
   public NodeStats stats() {
     return new NodeStats(
         log.forces(),

@@ -1,5 +1,6 @@
 package io.lockstep.raft.peer;
 
+import io.lockstep.raft.FullLink;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
@@ -21,10 +22,16 @@ import org.jspecify.annotations.Nullable;
  * One open connection to a peer. Any thread can add messages to the queue. While the socket has
  * room, the event loop takes messages from the queue, and passes several of them to the socket in
  * one write. The queue is limited in bytes: a full queue rejects new messages.
+ *
+ * <p>Large service messages, such as the answers to transactions that read much, have a queue of
+ * their own. The two queues take turns, so that these messages do not hold up heartbeats and
+ * renewals.
  */
 final class OutgoingConnection {
   /** An upper limit for the bytes that a frame adds to a service message. */
   private static final int SERVICE_BYTES_FIXED = 64;
+
+  private static final int LARGE_SERVICE_BYTES = 8 << 10;
 
   private final PeerContext local;
   private final Context loop;
@@ -35,9 +42,11 @@ final class OutgoingConnection {
   private final Runnable onDown;
   private final ByteWriter bytes = new ByteWriter(16 << 10);
   private final Queue<Outgoing> waiting = new ConcurrentLinkedQueue<>();
+  private final Queue<Outgoing> waitingLarge = new ConcurrentLinkedQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
   private int framesInWrite;
+  private boolean largeFirst;
 
   /** The part of {@link #waitingBytes} that belongs to the messages of the next write. */
   private long waitingInWrite;
@@ -45,6 +54,7 @@ final class OutgoingConnection {
   private long unsentBytes;
   private boolean full;
   private final RoundTrips roundTrips = new RoundTrips();
+  private final LinkLoad load;
   private long pingNumber;
   private int pingsUnanswered;
   private long timer = PeerContext.NO_TIMER;
@@ -69,6 +79,7 @@ final class OutgoingConnection {
     this.local = local;
     this.loop = loop;
     this.peer = peer;
+    this.load = new LinkLoad(peer);
     this.socket = welcome.socket();
     this.reader = welcome.reader();
     this.frames = welcome.writer();
@@ -86,6 +97,11 @@ final class OutgoingConnection {
   /** See {@link RoundTrips#nanos}. Any thread. */
   long roundTripNanos() {
     return roundTrips.nanos();
+  }
+
+  /** See {@link LinkLoad#full}. Any thread. */
+  @Nullable FullLink fullLink() {
+    return load.full();
   }
 
   /** Queues a Raft message; false if there is no room for it. Any thread. */
@@ -126,7 +142,9 @@ final class OutgoingConnection {
       waitingBytes.addAndGet(-outgoing.sizeMax());
       return false;
     }
-    waiting.add(outgoing);
+    boolean large =
+        outgoing instanceof Outgoing.Service && outgoing.sizeMax() > LARGE_SERVICE_BYTES;
+    (large ? waitingLarge : waiting).add(outgoing);
     if (flushScheduled.compareAndSet(false, true)) {
       loop.runOnContext(turn -> flush());
     }
@@ -142,18 +160,21 @@ final class OutgoingConnection {
       if (full) {
         return;
       }
-      while (bytes.size() < limit) {
-        Outgoing next = waiting.poll();
-        if (next == null) {
-          break;
-        }
-        waitingInWrite += next.sizeMax();
-        encode(next);
-      }
+      encodeUpTo(limit, largeFirst ? waitingLarge : waiting);
+      encodeUpTo(limit, largeFirst ? waiting : waitingLarge);
       if (bytes.size() == 0) {
         return;
       }
+      largeFirst = !largeFirst;
       write();
+    }
+  }
+
+  private void encodeUpTo(int limit, Queue<Outgoing> queue) {
+    Outgoing next;
+    while (bytes.size() < limit && (next = queue.poll()) != null) {
+      waitingInWrite += next.sizeMax();
+      encode(next);
     }
   }
 
@@ -180,6 +201,7 @@ final class OutgoingConnection {
     int length = bytes.size();
     long waited = waitingInWrite;
     unsentBytes += length;
+    load.wrote(length);
     socket
         .write(Buffer.buffer(length).appendBytes(bytes.array(), 0, length))
         .onComplete(written -> sent(length, waited));
@@ -214,6 +236,7 @@ final class OutgoingConnection {
     }
     pingsUnanswered++;
     roundTrips.sent(pingNumber + 1, System.nanoTime());
+    load.sent(pingNumber + 1, System.nanoTime());
     int frame = frames.begin(FrameKind.PING, bytes);
     bytes.i64(++pingNumber);
     frames.end(frame, bytes);
@@ -261,6 +284,7 @@ final class OutgoingConnection {
       }
       frame.payload().end();
       roundTrips.answered(answered, System.nanoTime());
+      load.answered(answered, System.nanoTime());
     } catch (Malformed e) {
       throw FrameReader.malformed(e);
     }

@@ -1,5 +1,6 @@
 package io.lockstep.raft.peer;
 
+import io.lockstep.raft.FullLink;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
@@ -67,6 +68,12 @@ final class OutgoingLink {
   boolean sendService(Bytes payload) {
     OutgoingConnection current = connection;
     return current != null && current.offer(payload);
+  }
+
+  /** Null unless this link is full. Any thread. */
+  @Nullable FullLink fullLink() {
+    OutgoingConnection current = connection;
+    return current == null ? null : current.fullLink();
   }
 
   /** The current metrics of this link. Any thread may call this. */

@@ -1,6 +1,7 @@
 package io.lockstep.raft.peer;
 
 import io.lockstep.raft.EntryId;
+import io.lockstep.raft.FullLink;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.Message;
@@ -177,6 +178,12 @@ public final class PeerTransport implements Transport {
   @Override
   public List<PredecessorMember> predecessorMembers() {
     return local.predecessors.current();
+  }
+
+  @Override
+  public @Nullable FullLink fullLink(NodeId peer) {
+    OutgoingLink link = link(peer);
+    return link == null ? null : link.fullLink();
   }
 
   /** The current metrics. */

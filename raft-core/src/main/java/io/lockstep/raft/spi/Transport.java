@@ -1,6 +1,7 @@
 package io.lockstep.raft.spi;
 
 import io.lockstep.raft.EntryId;
+import io.lockstep.raft.FullLink;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages and snapshots to the other members. Never blocks: a message that cannot be sent at
- * once is dropped and counted. Messages may be lost, and different kinds may be reordered.
+ * once is dropped and counted. Messages may be lost, and different kinds and sizes may be
+ * reordered.
  */
 public interface Transport {
   /**
@@ -43,6 +45,11 @@ public interface Transport {
 
   /** Whether this member seems to be connected. */
   boolean connected(NodeId peer);
+
+  /** The link to this member if it is full; otherwise null. */
+  default @Nullable FullLink fullLink(NodeId peer) {
+    return null;
+  }
 
   /** The members of a replaced cluster that have recently tried to connect to this node. */
   default List<PredecessorMember> predecessorMembers() {

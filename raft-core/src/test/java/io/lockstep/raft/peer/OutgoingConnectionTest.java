@@ -16,6 +16,9 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +79,32 @@ class OutgoingConnectionTest {
     until(() -> unsent(loop, connection) > 200 << 10);
     for (int i = 0; i < 20; i++) {
       assertTrue(unsent(loop, connection) <= 512 << 10);
+    }
+  }
+
+  @Test
+  void smallMessagePassesLargeServiceMessages() throws Exception {
+    try (ServerSocket server = RawPeer.listen(Ports.free())) {
+      Context loop = vertx.getOrCreateContext();
+      Promise<NetSocket> opened = Promise.promise();
+      loop.runOnContext(
+          turn ->
+              vertx
+                  .createNetClient()
+                  .connect(server.getLocalPort(), "127.0.0.1")
+                  .onComplete(opened));
+      OutgoingConnection connection = connection(loop, get(opened.future()));
+      loop.runOnContext(
+          turn -> {
+            for (int i = 0; i < 20; i++) {
+              connection.offer(Bytes.wrap(new byte[300_000]));
+            }
+            connection.offer(Bytes.utf8("renewed"));
+          });
+      try (Socket peer = server.accept()) {
+        byte[] first = peer.getInputStream().readNBytes(400_000);
+        assertTrue(new String(first, StandardCharsets.ISO_8859_1).contains("renewed"));
+      }
     }
   }
 

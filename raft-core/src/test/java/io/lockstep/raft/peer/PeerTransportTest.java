@@ -22,6 +22,7 @@ import io.vertx.core.Vertx;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SortedMap;
 import org.junit.jupiter.api.AfterAll;
@@ -264,12 +265,15 @@ class PeerTransportTest {
       while (one.transport.stats().messagesDropped() == before) {
         one.transport.send(N2, new Message.TimeoutNow(1));
       }
-      int more = 0;
-      for (int i = 0; i < taken; i++) {
-        assertEquals(payload.length() + 3, stuck.receive(FrameKind.SERVICE).remaining());
-        more++;
+
+      for (int arrived = 0; arrived < taken; ) {
+        FrameReader.Frame frame = Objects.requireNonNull(stuck.receive());
+        if (frame.kind() == FrameKind.SERVICE) {
+          assertEquals(payload.length() + 3, frame.payload().remaining());
+          arrived++;
+        }
       }
-      assertEquals(taken, more);
+
       until(() -> one.transport.sendService(N2, payload));
     }
   }

@@ -1,0 +1,45 @@
+package io.lockstep.http.cluster;
+
+import io.lockstep.raft.FullLink;
+import io.lockstep.raft.NodeId;
+import io.lockstep.service.Bottlenecks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Names the slow disk and the full links of a member. */
+final class BottleneckWarnings {
+  private static final long SLOW_FORCE_MILLIS = 500;
+
+  /** An older report may be from a member that has stopped. */
+  private static final long REPORT_MILLIS_MAX = 5_000;
+
+  private BottleneckWarnings() {}
+
+  static List<String> of(NodeId member, Bottlenecks reported, long reportAgeMillis) {
+    List<String> warnings = new ArrayList<>();
+    if (reportAgeMillis > REPORT_MILLIS_MAX) {
+      return warnings;
+    }
+    if (reported.forceMillis() >= SLOW_FORCE_MILLIS) {
+      warnings.add(
+          "The disk of "
+              + member.text()
+              + " is slow: an fsync takes "
+              + reported.forceMillis()
+              + " ms. Check the limits of its volume, or move the data to a faster disk.");
+    }
+    for (FullLink link : reported.fullLinks()) {
+      warnings.add(
+          String.format(
+              Locale.ROOT,
+              "The link from %s to %s is full: it carries %.1f MB/s, and messages wait for %d ms."
+                  + " Write less, or check the bandwidth and the processors of both members.",
+              member.text(),
+              link.to().text(),
+              link.bytesPerSecond() / 1e6,
+              link.delayMillis()));
+    }
+    return warnings;
+  }
+}

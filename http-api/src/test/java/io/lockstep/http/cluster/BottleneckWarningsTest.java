@@ -1,0 +1,30 @@
+package io.lockstep.http.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.raft.FullLink;
+import io.lockstep.raft.NodeId;
+import io.lockstep.service.Bottlenecks;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BottleneckWarningsTest {
+  private static final NodeId N1 = new NodeId("n1");
+  private static final Bottlenecks BOTH =
+      new Bottlenecks(1_200, List.of(new FullLink(new NodeId("n2"), 4_900_000, 300)));
+
+  @Test
+  void slowDiskAndFullLinkAreNamed() {
+    List<String> warnings = BottleneckWarnings.of(N1, BOTH, 0);
+    assertEquals(2, warnings.size());
+    assertTrue(warnings.get(0).startsWith("The disk of n1 is slow: an fsync takes 1200 ms."));
+    assertTrue(warnings.get(1).startsWith("The link from n1 to n2 is full: it carries 4.9 MB/s"));
+  }
+
+  @Test
+  void fastDiskAndOldReportGiveNoWarning() {
+    assertEquals(List.of(), BottleneckWarnings.of(N1, new Bottlenecks(20, List.of()), 0));
+    assertEquals(List.of(), BottleneckWarnings.of(N1, BOTH, 6_000));
+  }
+}
