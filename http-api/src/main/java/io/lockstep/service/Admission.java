@@ -11,7 +11,7 @@ final class Admission {
    * A request up to this size that cannot grow the state is exempt from the byte limit, so that
    * single renewals and releases pass under any load. The limit on the count bounds their memory.
    */
-  private static final int SMALL_BYTES = 4 << 10;
+  static final int SMALL_BYTES = 4 << 10;
 
   /** A lease id has 11 bytes in a request, and many times more as objects with its result. */
   private static final int BULK_RENEWAL_FACTOR = 16;
@@ -31,8 +31,8 @@ final class Admission {
 
   /**
    * Admits a request if the limits allow it. Call {@link #leave} once for each admitted request.
-   * Requests that cannot grow the state may exceed the byte limit by half, so that writes do not
-   * crowd them out.
+   * Small requests, and those that cannot grow the state, may exceed the byte limit by half, so
+   * that large writes do not crowd them out.
    */
   boolean enter(RequestPriority priority, int bytes) {
     if (isStalled() && priority.growsState()) {
@@ -40,10 +40,9 @@ final class Admission {
     }
     boolean fits = outstanding.incrementAndGet() <= priority.limit(outstandingMax);
     long total = outstandingBytes.addAndGet(weight(priority, bytes));
-    fits &=
-        priority.growsState()
-            ? total <= bytesMax
-            : bytes <= SMALL_BYTES || total <= bytesMax + bytesMax / 2;
+    boolean small = bytes <= SMALL_BYTES;
+    long limit = small || !priority.growsState() ? bytesMax + bytesMax / 2 : bytesMax;
+    fits &= total <= limit || (small && !priority.growsState());
     if (!fits) {
       leave(priority, bytes);
     }

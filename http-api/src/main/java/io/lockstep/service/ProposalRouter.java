@@ -85,6 +85,7 @@ final class ProposalRouter {
   private final IdAllocator ids;
   private final HandOverCoalescer handOvers;
   private final PendingForwards forwards;
+  private final SendWindows windows;
 
   ProposalRouter(
       CoordinatorParts parts,
@@ -102,6 +103,7 @@ final class ProposalRouter {
     this.ids = ids;
     this.handOvers = handOvers;
     this.forwards = forwards;
+    this.windows = new SendWindows(parts, sweeper, this::send);
   }
 
   /** Submits a client's request, unless this node is shutting down. */
@@ -194,15 +196,26 @@ final class ProposalRouter {
     return request.key() == null && renew.guards().isEmpty();
   }
 
-  /** Sends a submission if a leader is known. Otherwise the next sweep tries again. */
+  /** Sends a submission at its turn if a leader is known. Otherwise the next sweep tries again. */
   void trySend(Submission submission) {
+    if (raft.status().leader() != null) {
+      windows.offer(submission);
+    }
+  }
+
+  private void send(Submission submission) {
     RaftStatus status = raft.status();
     if (status.isLeader()) {
       propose(submission);
       return;
     }
     NodeId leader = status.leader();
-    if (leader != null && !leader.equals(status.self()) && submission.begin()) {
+    if (!submission.begin()) {
+      return;
+    }
+    if (leader == null || leader.equals(status.self())) {
+      submission.notLeader();
+    } else {
       forwards.send(leader, submission);
       if (submission.decoded != null
           && submission.decoded.command() instanceof LockRelease release) {
@@ -226,9 +239,13 @@ final class ProposalRouter {
     }
   }
 
-  /** Stops tracking a submission that has completed. */
+  /** Makes room for another submission. */
   void completed(Submission submission) {
     admission.leave(submission.priority, submission.payload.length());
+  }
+
+  /** Stops waiting for the answer of the leader. */
+  void forget(Submission submission) {
     long id = submission.forwardId();
     if (id != 0) {
       forwards.forget(id);

@@ -38,6 +38,7 @@ final class Submission extends Proposal implements Sweeper.Task {
 
   private volatile boolean withdrawn;
   private volatile long forwardId;
+  private volatile SendWindow.@Nullable Slot slot;
   private volatile RequestRefusal lastRefusal = RequestRefusal.NO_LEADER;
 
   Submission(
@@ -60,8 +61,39 @@ final class Submission extends Proposal implements Sweeper.Task {
 
   @Override
   boolean begin() {
+    // In this order, so that the sweep never sees an unsent request that nothing holds.
+    boolean begun = state.compareAndSet(NOT_SENT, SENT);
     queued = false;
-    return state.compareAndSet(NOT_SENT, SENT);
+    if (!begun) {
+      freeSlot();
+    }
+    return begun;
+  }
+
+  /** The request waits in a {@link SendWindow}. If its deadline passes there, load is the cause. */
+  void waitForWindow() {
+    lastRefusal = RequestRefusal.OVERLOADED;
+    queued = true;
+  }
+
+  /** The next attempt counts against a window until it has an outcome. */
+  void occupy(SendWindow.Slot taken) {
+    slot = taken;
+  }
+
+  private void freeSlot() {
+    SendWindow.Slot taken = slot;
+    if (taken != null) {
+      taken.free();
+    }
+  }
+
+  long nanosLeft(long nowNanos) {
+    return deadlineNanos - nowNanos;
+  }
+
+  boolean isDone() {
+    return state.get() == DONE;
   }
 
   /**
@@ -88,6 +120,7 @@ final class Submission extends Proposal implements Sweeper.Task {
 
   /** Allows another attempt. Call only if the request was certainly not sent, or was refused. */
   void allowRetry(RequestRefusal reason) {
+    freeSlot();
     lastRefusal = reason;
     if (state.compareAndSet(SENT, NOT_SENT) && withdrawn) {
       expire();
@@ -96,6 +129,10 @@ final class Submission extends Proposal implements Sweeper.Task {
 
   @Override
   public void applied(long index, AppliedResult result, Timing timing) {
+    SendWindow.Slot taken = slot;
+    if (taken != null) {
+      taken.committed(timing);
+    }
     if (result.result() instanceof Failure.ExpiryBacklog) {
       allowRetry(RequestRefusal.OVERLOADED);
     } else {
@@ -105,6 +142,7 @@ final class Submission extends Proposal implements Sweeper.Task {
 
   @Override
   void refused(RequestRefusal refusal) {
+    freeSlot();
     finish(new SubmissionResult.NotApplied(refusal));
   }
 
@@ -115,22 +153,26 @@ final class Submission extends Proposal implements Sweeper.Task {
 
   @Override
   void unknown() {
+    freeSlot();
     finish(new SubmissionResult.Unknown());
   }
 
   @Override
   public boolean sweep(long nowNanos) {
-    if (state.get() == DONE) {
-      return true;
-    }
-    if (nowNanos - deadlineNanos >= 0) {
+    if (nanosLeft(nowNanos) <= 0) {
       expire();
-      return true;
-    }
-    if (!queued && state.get() == NOT_SENT) {
+    } else if (!queued && state.get() == NOT_SENT) {
       router.trySend(this);
     }
-    return state.get() == DONE;
+    SendWindow.Slot taken = slot;
+    if (taken != null) {
+      taken.freeIfLost(nowNanos);
+    }
+    boolean over = isDone() && (taken == null || taken.isFree());
+    if (over) {
+      router.forget(this);
+    }
+    return over;
   }
 
   private void expire() {
@@ -138,7 +180,7 @@ final class Submission extends Proposal implements Sweeper.Task {
       router.completed(this);
       callback.answer(new SubmissionResult.NotApplied(lastRefusal));
     } else {
-      unknown();
+      finish(new SubmissionResult.Unknown());
     }
   }
 

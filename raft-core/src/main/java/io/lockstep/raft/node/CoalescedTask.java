@@ -6,19 +6,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Runs a task on a loop. If {@link #schedule} is called several times before the task begins, the
  * task runs once.
  */
-final class CoalescedTask {
+public final class CoalescedTask {
   private final Loop loop;
   private final Runnable task;
   private final Runnable turn = this::run;
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
-  CoalescedTask(Loop loop, Runnable task) {
+  public CoalescedTask(Loop loop, Runnable task) {
     this.loop = loop;
     this.task = task;
   }
 
   /** Callable from any thread. The work for the task must be queued before this call. */
-  void schedule() {
+  public void schedule() {
     if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
       loop.execute(turn);
     }
