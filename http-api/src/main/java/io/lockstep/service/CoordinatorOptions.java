@@ -18,7 +18,7 @@ import io.lockstep.raft.Invariant;
  * @param renewalWindowMillis how long a renewal may wait to share a log entry with other renewals
  * @param renewalsMax the maximum number of renewals in one entry
  * @param stallMillisMax a leader refuses writes if it has uncommitted entries and commits none for
- *     this long
+ *     this long; see {@link CommitProgress}
  * @param aliveMillis how often a node with waiters reports that it is alive
  * @param housekeepingMillis how often the periodic work runs
  */

@@ -1,5 +1,6 @@
 package io.lockstep.service;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +20,19 @@ class CommitProgressTest {
     assertFalse(isStalled(6, 4, 1_000));
     assertTrue(isStalled(7, 4, 1_001));
     assertFalse(isStalled(7, 5, 1_100), "an entry was committed");
-    assertTrue(isStalled(7, 5, 2_101));
+    assertFalse(isStalled(7, 5, 4_102), "the limit has grown by twice the last wait");
+    assertTrue(isStalled(7, 5, 4_103));
+  }
+
+  @Test
+  void steadySlowCommitsAreNoStallAndFastOnesRestoreTheLimit() {
+    for (long now = 0; now < 60_000; now += 250) {
+      assertEquals(now > 1_000 && now < 2_000, isStalled(1_000, now / 2_000, now), "at " + now);
+    }
+    for (long now = 60_000; now <= 75_000; now += 250) {
+      assertFalse(isStalled(now + 1, now, now));
+    }
+    assertTrue(isStalled(75_001, 75_000, 76_001));
   }
 
   /** On a busy machine the check can run late, just after a new leader appended its first entry. */

@@ -17,8 +17,17 @@ public final class LeaseFields {
   private static final int SHARE_LOAD_MAX = 250;
 
   private static final int WHOLE = 1_000;
-  private static final long NO_LOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long FULL_LOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
+
+  /** A renewal may wait this long to share an entry with other renewals. */
+  private static final long NO_LOAD_MILLIS = 100;
+
+  private static final long FULL_LOAD_MILLIS = 1_000;
+
+  /**
+   * A later renewal leaves time for this many commits. A client gives each attempt a third of the
+   * remaining time, and the next commit may be much slower than the last.
+   */
+  private static final int COMMITS_LEFT_MIN = 30;
 
   private LeaseFields() {}
 
@@ -28,7 +37,7 @@ public final class LeaseFields {
     int spread = ThreadLocalRandom.current().nextInt(SHARE_SPREAD);
     return json.field("ttl_ms", ttlMillis)
         .field("expires_in_ms", expiresInMillis)
-        .field("renew_after_ms", renewAfter(expiresInMillis, exchange.leaderLoad(), spread));
+        .field("renew_after_ms", renewAfter(expiresInMillis, exchange.commitMillis(), spread));
   }
 
   /**
@@ -36,22 +45,20 @@ public final class LeaseFields {
    * random part keeps holders from renewing all at once. If the leader is loaded, renewals come
    * later, but always early enough for a second attempt.
    *
-   * @param leaderLoad the load of the leader, from 0 to 1,000
+   * @param commitMillis the time of the last commit, which shows the load of the leader
    * @param spread the random part, in thousandths of the remaining time
    */
-  public static long renewAfter(long expiresInMillis, int leaderLoad, int spread) {
-    int share = SHARE_MIN + spread + SHARE_LOAD_MAX * leaderLoad / WHOLE;
-    return expiresInMillis * share / WHOLE;
+  public static long renewAfter(long expiresInMillis, long commitMillis, int spread) {
+    long usual = expiresInMillis * (SHARE_MIN + spread) / WHOLE;
+    long range = FULL_LOAD_MILLIS - NO_LOAD_MILLIS;
+    long share = SHARE_LOAD_MAX * Math.clamp(commitMillis - NO_LOAD_MILLIS, 0, range) / range;
+    long spare = expiresInMillis - usual - COMMITS_LEFT_MIN * commitMillis;
+    return usual + Math.max(0, Math.min(spare, expiresInMillis * share / WHOLE));
   }
 
-  /**
-   * The load of the leader, from 0 to 1,000, calculated from the time that it took to commit an
-   * entry. Up to a tenth of a second means no load, because a renewal may wait that long to share
-   * an entry with other renewals.
-   */
-  public static int leaderLoadOf(Timing timing) {
-    long commitNanos = timing.queueNanos() + timing.replicateNanos() + timing.applyNanos();
-    long excessNanos = Math.clamp(commitNanos - NO_LOAD_NANOS, 0, FULL_LOAD_NANOS - NO_LOAD_NANOS);
-    return (int) (excessNanos * WHOLE / (FULL_LOAD_NANOS - NO_LOAD_NANOS));
+  /** The time from the proposal of an entry to its result. */
+  public static long commitMillisOf(Timing timing) {
+    return TimeUnit.NANOSECONDS.toMillis(
+        timing.queueNanos() + timing.replicateNanos() + timing.applyNanos());
   }
 }

@@ -71,7 +71,7 @@ public final class Mutations {
         exchange.with(HeaderNames.SERVER_TIMING, ServerTiming.of(timing));
         exchange.errorRevision(applied.revision());
         exchange.record().applied(applied);
-        exchange.leaderLoad(LeaseFields.leaderLoadOf(timing));
+        exchange.commitMillis(LeaseFields.commitMillisOf(timing));
         if (applied.replayed()) {
           exchange.with(HeaderNames.IDEMPOTENCY_REPLAYED, HeaderNames.TRUE);
         }

@@ -48,7 +48,7 @@ public final class Exchange {
   private boolean over;
   private boolean waitsForClients;
   private long timeoutDelayNanos;
-  private int leaderLoad;
+  private long commitMillis;
   private @Nullable Runnable onDisconnect;
 
   Exchange(RequestChannel channel, Connection connection, HttpLoop loop, ServerContext parts) {
@@ -438,13 +438,13 @@ public final class Exchange {
     }
   }
 
-  /** Sets the leader's load, from 0 to 1,000, as derived from this request's commit time. */
-  public void leaderLoad(int thousandths) {
-    leaderLoad = thousandths;
+  /** Sets how long the leader took to commit and apply this request. */
+  public void commitMillis(long millis) {
+    commitMillis = millis;
   }
 
-  public int leaderLoad() {
-    return leaderLoad;
+  public long commitMillis() {
+    return commitMillis;
   }
 
   /** Makes later error responses report {@code revision} instead of the current revision. */
