@@ -51,4 +51,9 @@ record RunningNode(Coordinator coordinator, ClusterDirectory directory) implemen
   public long wallMillis() {
     return coordinator.wallMillis();
   }
+
+  @Override
+  public boolean hasLostLeader() {
+    return coordinator.hasLostLeader();
+  }
 }

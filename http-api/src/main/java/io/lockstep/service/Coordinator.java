@@ -2,6 +2,7 @@ package io.lockstep.service;
 
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command.LockAcquire;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
@@ -97,10 +98,13 @@ public final class Coordinator {
    * the deadline, its outcome is unknown.
    */
   public void submit(Request request, long deadlineNanos, SubmissionCallback callback) {
-    if (mayServe()) {
-      router.submit(request, deadlineNanos, callback);
-    } else {
+    if (!mayServe()) {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.DIVERGED));
+    } else if (hasLostLeader()
+        && CommandTraits.of(request.command()).effect() == CommandTraits.Effect.RENEWS) {
+      callback.answer(new SubmissionResult.NotApplied(RequestRefusal.NO_LEADER));
+    } else {
+      router.submit(request, deadlineNanos, callback);
     }
   }
 
@@ -256,6 +260,14 @@ public final class Coordinator {
   /** Whether this node may serve data after its start. */
   public RecoveryStatus recovery() {
     return parts.raft().recovery();
+  }
+
+  /**
+   * Whether this node has long been without a leader. It then refuses renewals at once, because
+   * their clients need the time to find another node.
+   */
+  public boolean hasLostLeader() {
+    return housekeeping.hasLostLeader();
   }
 
   /** Whether this node is the leader but cannot commit its pending entries. */

@@ -49,6 +49,7 @@ final class Housekeeping {
   private final LeaderPlacement placement;
   private boolean commandInFlight;
   private final CommitProgress progress;
+  private final LeaderContact leaderContact;
 
   /** The last time at which this node was not the leader. */
   private long leaderSinceNanos;
@@ -70,6 +71,7 @@ final class Housekeeping {
     this.disconnectReports = disconnectReports;
     this.memberReports = memberReports;
     this.announcer = new MemberAnnouncer(parts, router, membership, principal);
+    this.leaderContact = new LeaderContact(parts);
     this.progress = new CommitProgress(options.stallMillisMax());
     this.leaderSinceNanos = parts.clock().nanoTime();
     this.compactions = new CompactionSchedule(leaderSinceNanos);
@@ -82,6 +84,11 @@ final class Housekeeping {
     parts.service().executeAfter(TimeUnit.MILLISECONDS.toNanos(millis), this::run);
   }
 
+  /** See {@link LeaderContact#isLost}. */
+  boolean hasLostLeader() {
+    return leaderContact.isLost();
+  }
+
   private void run() {
     if (admission.isShuttingDown()) {
       return;
@@ -91,6 +98,7 @@ final class Housekeeping {
     boolean commitsNothing =
         progress.isStalled(status.lastLog().index(), status.commitIndex(), now);
     admission.setProgress(status.isLeader(), commitsNothing);
+    leaderContact.check(now);
     disconnectReports.submitDue(now);
     memberReports.sendDue(status, now);
     if (!status.isLeader()) {

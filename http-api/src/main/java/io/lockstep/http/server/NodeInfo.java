@@ -16,6 +16,11 @@ public interface NodeInfo {
   /** The id of the leader; {@code none} if this node knows none. */
   String leader();
 
+  /** Whether this node has been without a leader for longer than an election takes. */
+  default boolean hasLostLeader() {
+    return false;
+  }
+
   /** The id of the cluster; null while the node has not found its cluster. */
   @Nullable String cluster();
 

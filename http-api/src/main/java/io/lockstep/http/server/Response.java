@@ -81,6 +81,7 @@ public final class Response {
               .retryAfter(Problems.jittered()));
       return;
     }
+    closeIfCutOff(status);
     setHeaders(revision, contentType);
     channel.send(status, body);
     exchange.complete(status);
@@ -122,6 +123,7 @@ public final class Response {
     if (!channel.isHeadWritten()) {
       setHeaders(revision, contentType);
     }
+    closeIfCutOff(recordedStatus);
     channel.end(last, trailers);
     exchange.complete(recordedStatus);
   }
@@ -166,6 +168,13 @@ public final class Response {
     }
     CharSequence contentType = format == null ? HeaderNames.PROBLEM_JSON : HeaderNames.JSON;
     send(status, revision, contentType, endLine(json));
+  }
+
+  /** Behind a load balancer, only a new connection takes the retry to another node. */
+  private void closeIfCutOff(int status) {
+    if (status == 503 && node.hasLostLeader()) {
+      exchange.closeAfterAnswer();
+    }
   }
 
   private void setHeaders(long revision, @Nullable CharSequence contentType) {

@@ -61,4 +61,17 @@ class CutOffTicketsTest {
       assertThrows(EOFException.class, stream::next);
     }
   }
+
+  @Test
+  void renewalIsRefusedAndItsConnectionClosedWhenTheLeaderIsLost() throws Exception {
+    String lease = followerClient.post("/v1/locks/l:acquire", "{}").json().get("lease").asText();
+    trio.network.disconnect(trio.follower.id);
+    Waiting.until("the leader is lost", trio.follower.coordinator::hasLostLeader);
+    try (RawHttpClient.Connection holder = followerClient.connect()) {
+      holder.send("POST", "/v1/leases/" + lease + ":renew", new byte[0], "Request-Timeout: 60s");
+      Response refused = holder.answer(false);
+      assertEquals("no-leader", refused.json().get("code").asText());
+      assertTrue(holder.closedByPeer());
+    }
+  }
 }

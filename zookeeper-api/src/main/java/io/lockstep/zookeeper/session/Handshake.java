@@ -56,6 +56,8 @@ final class Handshake implements Submitter.Listener {
     String refusal = ofNode == null ? connection.access.refusal(view) : ofNode;
     if (refusal != null) {
       refuse(refusal);
+    } else if (shared.coordinator.hasLostLeader()) {
+      refused(RequestRefusal.NO_LEADER);
     } else if (hello.lastZxid() <= view.revision()) {
       submit();
     } else {

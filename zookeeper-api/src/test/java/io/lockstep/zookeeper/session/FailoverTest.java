@@ -4,6 +4,7 @@ import static io.lockstep.zookeeper.session.TestClient.addWatch;
 import static io.lockstep.zookeeper.session.TestClient.newNode;
 import static io.lockstep.zookeeper.session.TestClient.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
@@ -58,5 +59,16 @@ class FailoverTest {
       resume.run();
     }
     assertEquals(0, second.next().error());
+  }
+
+  @Test
+  void nodeThatHasLostItsLeaderRefusesAHandshakeAtOnce() {
+    TestClient first = TestClient.open(new TestLoop(trio.leader));
+    trio.network.disconnect(trio.follower.id);
+    Waiting.until("the leader is lost", trio.follower.coordinator::hasLostLeader);
+    TestLoop loop = new TestLoop(trio.follower);
+    TestClient second = new TestClient(loop);
+    second.hello(0, first.timeoutMillis, first.session, first.password);
+    assertTrue(second.closed && loop.hasLogged("reaches no leader"), loop.log::toString);
   }
 }

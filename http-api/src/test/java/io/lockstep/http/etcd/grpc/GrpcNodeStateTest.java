@@ -80,11 +80,16 @@ class GrpcNodeStateTest {
       assertTrue(System.nanoTime() - start > 3e9, "a new stream waits for the election too");
       assertEquals(NO_LEADER, strict.status());
       RangeRequest local = below("a").toBuilder().setSerializable(true).build();
-      assertEquals(NO_LEADER, grpc.call(RANGE, local, "hasleader: true").status());
-      assertEquals(Status.OK, grpc.call(RANGE, local).status());
+      try (GrpcClient next = new GrpcClient(trio.follower.port())) {
+        assertEquals(Status.OK, next.call(RANGE, local).status());
+        assertEquals(NO_LEADER, next.call(RANGE, local, "hasleader: true").status());
+      }
 
       trio.network.reconnect(trio.follower.id);
-      Waiting.until("a put succeeds", () -> grpc.call(PUT, put("a", "1")).status().code() == 0);
+      Waiting.until("a leader", () -> !trio.follower.coordinator.hasLostLeader());
+      try (GrpcClient next = new GrpcClient(trio.follower.port())) {
+        Waiting.until("a put succeeds", () -> next.call(PUT, put("a", "1")).status().code() == 0);
+      }
       assertTrue(patient.next(WatchResponse.getDefaultInstance()).getEventsCount() > 0);
     }
   }
