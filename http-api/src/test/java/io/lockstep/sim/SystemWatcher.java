@@ -86,7 +86,8 @@ final class SystemWatcher implements WatchConnection.Client {
     return switch (event) {
       case Event.OfKey key -> {
         var current = key.current();
-        String now = current == null ? "" : current.value().utf8() + " " + current.meta().version();
+        String now =
+            current == null ? "" : brief(current.value().utf8()) + " " + current.meta().version();
         yield "key " + key.key().utf8() + " " + lower(key.change().name()) + " " + now;
       }
       case Event.OfLock lock -> {
@@ -119,6 +120,11 @@ final class SystemWatcher implements WatchConnection.Client {
 
   private static String once(String name, String change, String period, long token) {
     return "once " + name + " " + lower(change) + " " + period + " " + token;
+  }
+
+  /** A run keeps the text of each event, so a large value appears as its length and hash. */
+  private static String brief(String value) {
+    return value.length() <= 1_000 ? value : value.length() + "#" + value.hashCode();
   }
 
   private static String lower(String name) {
@@ -154,7 +160,7 @@ final class SystemWatcher implements WatchConnection.Client {
     }
     String now =
         event.has("value")
-            ? event.get("value").textValue() + " " + event.required("version").longValue()
+            ? brief(event.get("value").textValue()) + " " + event.required("version").longValue()
             : "";
     return "key " + event.required("key").textValue() + " " + type + " " + now;
   }

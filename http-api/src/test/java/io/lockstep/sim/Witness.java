@@ -272,7 +272,7 @@ final class Witness {
       check(
           event.revision() == number && event.ordinal() == ordinal++,
           "the event log is complete and in order",
-          event + " in " + number);
+          "event " + event.ordinal() + " of " + event.revision() + " in " + number);
       switch (event) {
         case Event.OfKey key -> {
           if (key.current() != null
