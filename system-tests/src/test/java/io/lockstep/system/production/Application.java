@@ -7,10 +7,13 @@ import io.grpc.netty.GrpcSslContexts;
 import io.lockstep.client.Lockstep;
 import io.lockstep.conformance.Certificates;
 import io.lockstep.system.harness.ProcessCertificates;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.net.OpenSSLEngineOptions;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,8 +65,19 @@ final class Application {
     return context;
   }
 
-  HttpClient http() {
-    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(context).build();
+  HttpStore http(Endpoint endpoint, Duration deadline) {
+    HttpClientOptions options =
+        new HttpClientOptions()
+            .setDefaultHost(endpoint.host())
+            .setDefaultPort(endpoint.clientPort())
+            .setSsl(true)
+            .setSslEngineOptions(new OpenSSLEngineOptions())
+            .setTrustOptions(new PemTrustOptions().addCertPath(file("ca.crt").toString()))
+            .setKeyCertOptions(
+                new PemKeyCertOptions()
+                    .setCertPath(file("tls.crt").toString())
+                    .setKeyPath(file("tls.key").toString()));
+    return new HttpStore(options, deadline);
   }
 
   Lockstep lockstep(Endpoint endpoint) {
@@ -101,6 +115,7 @@ final class Application {
     config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
     config.setProperty(
         ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ClientCnxnSocketNetty.class.getName());
+    config.setProperty("zookeeper.ssl.sslProvider", "OPENSSL");
     config.setProperty("zookeeper.ssl.keyStore.location", file("keystore.pem").toString());
     config.setProperty("zookeeper.ssl.trustStore.location", file("ca.crt").toString());
     config.setProperty("zookeeper.ssl.trustStore.type", "PEM");

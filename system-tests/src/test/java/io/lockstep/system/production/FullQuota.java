@@ -20,8 +20,7 @@ final class FullQuota {
   private int keys;
 
   private FullQuota(TestBed bed) {
-    producer =
-        new HttpStore(bed.application.http(), bed.balancer.endpoint, HttpStore.DEFAULT_DEADLINE);
+    producer = bed.application.http(bed.balancer.endpoint, HttpStore.DEFAULT_DEADLINE);
   }
 
   static void run(Scene scene) throws Exception {
@@ -81,7 +80,7 @@ final class FullQuota {
           .atMost(TestBed.BOUND)
           .pollInSameThread()
           .pollInterval(Duration.ofMillis(1))
-          .until(() -> producer.send("PUT", "fill-" + keys++, value).status() == NO_ROOM);
+          .until(() -> producer.send("PUT", "app/fill-" + keys++, value).status() == NO_ROOM);
     }
   }
 }

@@ -39,6 +39,8 @@ record Installation(Path home) implements Launcher.Version {
   public ProcessBuilder command(List<String> arguments) {
     ProcessBuilder builder = Launcher.command(arguments);
     builder.command().set(0, launcher());
+    // In production, the clients do not compete with a node for its processors.
+    builder.command().addAll(0, List.of("nice", "-n", "-3"));
     return builder;
   }
 }

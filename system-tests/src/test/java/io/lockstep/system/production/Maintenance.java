@@ -4,7 +4,6 @@ import io.lockstep.system.harness.ClusterMembers;
 import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Folders;
-import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
@@ -25,7 +24,7 @@ final class Maintenance {
     int count = 0;
     try (Load _ = scene.steadyWrites()) {
       do {
-        Http.download(bed.cluster.leader().uri("/v1/backup"), file, Program.BOUND);
+        bed.download(bed.cluster.leader().uri("/v1/backup"), file);
         count++;
       } while (end - System.nanoTime() > 0);
     }
@@ -42,6 +41,8 @@ final class Maintenance {
     bed.links.limitEachHost(bed.settings.bandwidth());
     joiner.start();
     try (Load _ = scene.steadyWrites()) {
+      Program.until(
+          "a connection to the new member", () -> joiner.logText().contains("connected to peer"));
       try (Load _ = Floods.writes(scene, Protocol.HTTP, 30, Floods.LARGE_BYTES)) {
         Pause.of(scene.length());
       }

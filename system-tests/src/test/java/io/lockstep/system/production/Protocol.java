@@ -22,7 +22,7 @@ enum Protocol {
 
   Store connect(Application application, Endpoint endpoint) throws Exception {
     return switch (this) {
-      case HTTP -> new HttpStore(application.http(), endpoint, HttpStore.DEFAULT_DEADLINE);
+      case HTTP -> application.http(endpoint, HttpStore.DEFAULT_DEADLINE);
       case GRPC -> new GrpcStore(application.jetcd(endpoint));
       case ZOOKEEPER -> new ZooKeeperStore(application.zookeeper(endpoint));
     };

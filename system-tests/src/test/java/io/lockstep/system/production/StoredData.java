@@ -2,16 +2,17 @@ package io.lockstep.system.production;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.system.harness.BulkWrites;
 import io.lockstep.system.harness.Figures;
+import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
+import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.awaitility.Awaitility;
 
 /** Fills and empties the state of a test bed between disturbances. */
 final class StoredData {
@@ -43,7 +44,19 @@ final class StoredData {
   /** Writes 20 MB, on links without a limit. */
   static void fill(TestBed bed) throws InterruptedException {
     bed.links.removeLimits();
-    BulkWrites.write(List.of(bed.cluster.leader()), VALUES, VALUES, Floods.LARGE_BYTES);
+    Store store = bed.application.http(Endpoint.of(bed.cluster.leader()), TestBed.BOUND);
+    byte[] value = Floods.value(Floods.LARGE_BYTES);
+    try {
+      for (int i = 0; i < VALUES; i++) {
+        String name = "stored-" + i;
+        Awaitility.await(name)
+            .atMost(Program.BOUND)
+            .pollDelay(Duration.ZERO)
+            .until(() -> store.put(name, value) == Outcome.DONE);
+      }
+    } finally {
+      store.close();
+    }
     bed.links.limitEachLink(bed.settings.bandwidth());
   }
 

@@ -15,8 +15,7 @@ import io.lockstep.system.harness.hosts.NetworkHost;
 import io.lockstep.system.harness.links.HostLinks;
 import io.lockstep.system.harness.links.LinkShaper;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -80,7 +79,7 @@ final class TestBed implements AutoCloseable {
         .withZooKeeper()
         .environment(
             "LOCKSTEP_JAVA_OPTS",
-            TestJvmOptions.TEXT.replaceFirst("-Xmx\\S+ -Xms\\S+", "-Xmx1g -Xms1g"))
+            TestJvmOptions.TEXT.replaceFirst("-Xmx\\S+ -Xms\\S+", "-Xmx1g -Xms256m"))
         .environment("LOCKSTEP_SEGMENT_MIB", "64");
     disks.add(node);
     links.add(cluster.hosts().host(node));
@@ -91,11 +90,10 @@ final class TestBed implements AutoCloseable {
     administer("PUT", "/v1/roles/app", Application.ROLE);
     administer("PUT", "/v1/users/" + Application.USER, "{\"roles\":[\"app\"]}");
     administer("POST", "/v1/auth", "{\"mode\":\"enforce\"}");
-    Endpoint leader = Endpoint.of(cluster.leader());
-    try (HttpClient client = application.http()) {
-      HttpRequest foreign = Http.request("PUT", leader.uri("/v1/kv/other"), "x", BOUND).build();
-      assertEquals(403, Http.send(client, foreign).status());
-    }
+    HttpStore client = application.http(Endpoint.of(cluster.leader()), BOUND);
+    Http.Answer foreign = client.send("PUT", "other", new byte[1]);
+    client.close();
+    assertEquals(403, foreign.status(), foreign::toString);
   }
 
   List<Endpoint> nodes() {
@@ -121,15 +119,38 @@ final class TestBed implements AutoCloseable {
    * Starts the command line as an administrator, on the host and with the address of the balancer.
    */
   Program lockstep(String... arguments) throws IOException {
+    // With the priority of the flooding clients, it might start only after the flood.
     List<String> command =
         new ArrayList<>(
             List.of(
                 "env",
                 "LOCKSTEP_ENDPOINTS=" + balancer.endpoint.uri(""),
                 "LOCKSTEP_CERTS=" + folder.resolve("operator"),
+                "nice",
+                "-n",
+                "-10",
                 installation.launcher()));
     command.addAll(List.of(arguments));
     return Program.on(front, folder, command);
+  }
+
+  /** Saves a large response as an administrator. */
+  void download(URI uri, Path file) throws IOException, InterruptedException {
+    List<String> arguments =
+        List.of(
+            "-fsS",
+            "--cacert",
+            "ca.crt",
+            "--cert",
+            "tls.crt",
+            "--key",
+            "tls.key",
+            "-o",
+            file.toString(),
+            uri.toString());
+    try (Program curl = new Program(folder.resolve("operator"), Path.of("curl"), arguments)) {
+      curl.ok();
+    }
   }
 
   /** Gives links and disks their usual properties, and waits until all nodes serve clients. */

@@ -51,7 +51,8 @@ public final class LinkShaper {
         """
             .formatted(BURST_BYTES));
     String micros = Long.toString(delay.toNanos() / 1_000);
-    Program.on(host, folder, List.of(delayProgram.toString(), "delay", micros))
+    // A real link does not wait for a processor.
+    Program.on(host, folder, List.of("nice", "-n", "-15", delayProgram.toString(), "delay", micros))
         .awaitOutput("ready");
     for (NetworkHost other : hosts) {
       route(host, other);
