@@ -11,7 +11,7 @@ package io.lockstep.kv.command;
  * object as the quota counts it.
  *
  * <pre>{@code
- * if (draft.level >= Level.FIFTH) {
+ * if (draft.level >= Level.SIXTH) {
  * // the new rule
  * } else {
  * // what earlier programs do
@@ -46,11 +46,14 @@ public final class Level {
   /** The rules of the fourth release, which added shards, long keys and budgets for history. */
   public static final int FOURTH = 4;
 
-  /** The rules that no release has yet, so they may still change. */
+  /** The rules of the fifth release, which added ZooKeeper's tree and schedules of backups. */
   public static final int FIFTH = 5;
 
+  /** The rules that no release has yet, so they may still change. */
+  public static final int SIXTH = 6;
+
   /** The highest level that this program supports. */
-  public static final int NEWEST = FIFTH;
+  public static final int NEWEST = SIXTH;
 
   private Level() {}
 
@@ -62,6 +65,7 @@ public final class Level {
       case THIRD -> 13;
       case FOURTH -> 14;
       case FIFTH -> 15;
+      case SIXTH -> 16;
       default -> throw new UnknownLevel(level);
     };
   }

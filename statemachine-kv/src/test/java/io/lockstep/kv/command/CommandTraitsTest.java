@@ -69,6 +69,7 @@ class CommandTraitsTest {
     assertEquals(12, Level.formatMax(Level.SECOND));
     assertEquals(13, Level.formatMax(Level.THIRD));
     assertEquals(14, Level.formatMax(Level.FOURTH));
+    assertEquals(15, Level.formatMax(Level.FIFTH));
   }
 
   @Test

@@ -14,6 +14,7 @@ class SectionTest {
     assertEquals(12, Section.at(Level.SECOND).size());
     assertEquals(18, Section.at(Level.THIRD).size());
     assertEquals(20, Section.at(Level.FOURTH).size());
+    assertEquals(22, Section.at(Level.FIFTH).size());
     assertEquals(Section.ALL, Section.at(Level.NEWEST));
   }
 

@@ -2,6 +2,7 @@ package io.lockstep.system.server.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.kv.command.Level;
 import io.lockstep.ops.stall.FailOnStall;
 import io.lockstep.system.harness.MonitoredNode;
 import io.vertx.core.http.HttpMethod;
@@ -22,7 +23,10 @@ class TreeMetricsTest {
     try (MonitoredNode node = new MonitoredNode(directory)) {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(() -> node.send(HttpMethod.GET, "/v1/cluster", "").contains("\"level\":5"));
+          .until(
+              () ->
+                  node.send(HttpMethod.GET, "/v1/cluster", "")
+                      .contains("\"level\":" + Level.NEWEST));
       assertEquals(0, node.scrape().value("lockstep_tree_sessions"));
 
       node.watchTree();
