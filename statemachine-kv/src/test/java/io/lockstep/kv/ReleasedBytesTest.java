@@ -33,7 +33,8 @@ class ReleasedBytesTest {
         "requests.txt",
         "second-requests.txt",
         "third-requests.txt",
-        "fourth-requests.txt"
+        "fourth-requests.txt",
+        "fifth-requests.txt"
       })
   void requestsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> RequestCodec.encode(RequestCodec.decode(bytes)));
@@ -41,7 +42,13 @@ class ReleasedBytesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"results.txt", "second-results.txt", "third-results.txt", "fourth-results.txt"})
+      strings = {
+        "results.txt",
+        "second-results.txt",
+        "third-results.txt",
+        "fourth-results.txt",
+        "fifth-results.txt"
+      })
   void resultsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> ResultCodec.encode(ResultCodec.decode(bytes)));
   }

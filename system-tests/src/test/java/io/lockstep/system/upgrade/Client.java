@@ -35,6 +35,9 @@ final class Client implements AutoCloseable {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+  /** The node's port for ZooKeeper's clients; 0 for none. */
+  final int zookeeperPort;
+
   private final HttpClient http;
   private final String address;
 
@@ -42,21 +45,27 @@ final class Client implements AutoCloseable {
   private final String token;
 
   Client(int port) {
+    this(port, 0);
+  }
+
+  Client(int port, int zookeeperPort) {
     this(
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
         "http://127.0.0.1:" + port,
+        zookeeperPort,
         "");
   }
 
-  private Client(HttpClient http, String address, String token) {
+  private Client(HttpClient http, String address, int zookeeperPort, String token) {
     this.http = http;
     this.address = address;
+    this.zookeeperPort = zookeeperPort;
     this.token = token;
   }
 
   /** A client that sends this token. It shares the connections of this client, and ends with it. */
   Client with(String otherToken) {
-    return new Client(http, address, otherToken);
+    return new Client(http, address, zookeeperPort, otherToken);
   }
 
   private URI uri(String target) {

@@ -32,6 +32,9 @@ abstract class LevelState {
     if (release.level >= Level.FOURTH) {
       states.add(new FourthLevelState(administrator, team));
     }
+    if (release.level >= Level.FIFTH) {
+      states.add(new FifthLevelState(administrator, team));
+    }
     return states;
   }
 

@@ -45,7 +45,7 @@ final class LogsWithQuotas {
       run(pair, users, ENTRIES_AT_OTHER_LEVELS);
       pair.raise(release.level);
       if (release.level >= Level.FOURTH) {
-        changeAccess(pair, users.withFourthLevel());
+        changeAccess(pair, users.withLevel(release.level));
       }
       results.addAll(run(pair, users, ENTRIES_AT_LEVEL_OF_RELEASE));
       pair.apply(new Request(Principal.NODES, null, new Command.RaiseRevision(1_000_000)));

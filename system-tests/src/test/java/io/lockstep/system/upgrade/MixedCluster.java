@@ -47,6 +47,9 @@ final class MixedCluster implements AutoCloseable {
     this.release = release;
     for (TestNodeProcess node : local.nodes) {
       node.argument("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES));
+      if (release.level >= Level.FIFTH) {
+        TeamTree.serveOn(node);
+      }
       node.release(release).start();
     }
     local.nodes.forEach(node -> node.awaitReady(PATIENCE));

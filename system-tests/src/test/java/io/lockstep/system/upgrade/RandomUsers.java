@@ -30,6 +30,7 @@ final class RandomUsers {
   private static final List<String> USERS = List.of("alice", "alice", "bob", "bob", "anonymous");
   private static final List<String> ROLES = List.of("a", "b", "c");
   private static final List<String> PREFIXES = List.of("a/", "a/b/", "c", "lock-1", "lock-");
+  private static final List<String> SUBTREES = List.of("/a/", "/a/b/", "/b/");
 
   private final SplittableRandom random;
   private String client = "alice";
@@ -46,9 +47,9 @@ final class RandomUsers {
         .toList();
   }
 
-  /** Lets later roles cover shards, and later quotas have the limits of the fourth level. */
-  RandomUsers withFourthLevel() {
-    level = Level.FOURTH;
+  /** Lets later roles and quotas have the kinds and limits of a higher level. */
+  RandomUsers withLevel(int higher) {
+    level = higher;
     return this;
   }
 
@@ -143,7 +144,8 @@ final class RandomUsers {
     List<Permission> permissions = new ArrayList<>();
     for (ObjectKind kind : kindsAt(level)) {
       boolean all = !kind.isNamed() || random.nextBoolean();
-      KeyRange names = all ? Permission.ALL_NAMES : KeyRange.prefix(Bytes.utf8(any(PREFIXES)));
+      List<String> prefixes = kind == ObjectKind.TREE ? SUBTREES : PREFIXES;
+      KeyRange names = all ? Permission.ALL_NAMES : KeyRange.prefix(Bytes.utf8(any(prefixes)));
       permissions.add(
           new Permission(
               kind, names, random.nextInt(4) > 0, random.nextInt(4) > 0, random.nextInt(8) == 0));

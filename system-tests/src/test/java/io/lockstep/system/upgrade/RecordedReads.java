@@ -26,10 +26,13 @@ final class RecordedReads {
           "age_ms",
           "ended_ms_ago",
           "expires_in_ms",
+          "failed_ms",
           "held_for_ms",
           "held_ms",
           "opens_in_ms",
-          "remaining_wait_ms");
+          "remaining_wait_ms",
+          "starts_in_ms",
+          "waits_ms");
 
   /** How much these times may differ from the recorded ones. */
   private static final long TOLERANCE_MILLIS = 600_000;

@@ -31,11 +31,12 @@ public enum Release implements Launcher.Version {
   FIRST(Level.FIRST),
   SECOND(Level.SECOND),
   THIRD(Level.THIRD),
-  FOURTH(Level.FOURTH);
+  FOURTH(Level.FOURTH),
+  FIFTH(Level.FIFTH);
 
   /** Matches the file names of this version's own jars. */
   private static final Pattern MODULE =
-      Pattern.compile("(raft-core|statemachine-kv|http-api|ops)-.*");
+      Pattern.compile("(raft-core|statemachine-kv|http-api|zookeeper-api|ops)-.*");
 
   /** Options for Chronicle Queue, and for a short run. */
   private static final List<String> JVM_OPTIONS =

@@ -54,7 +54,9 @@ class ReleasedClientsIT {
         Arguments.of(Release.THIRD, Release.THIRD),
         Arguments.of(Release.THIRD, null),
         Arguments.of(Release.FOURTH, Release.FOURTH),
-        Arguments.of(Release.FOURTH, null));
+        Arguments.of(Release.FOURTH, null),
+        Arguments.of(Release.FIFTH, Release.FIFTH),
+        Arguments.of(Release.FIFTH, null));
   }
 
   @ParameterizedTest
@@ -140,7 +142,8 @@ class ReleasedClientsIT {
       }
     }
     assertTrue(home.resolve("bin/lockstep").toFile().setExecutable(true));
-    try (DirectoryStream<Path> jars = Files.newDirectoryStream(LIBRARIES, "{picocli,jackson}-*")) {
+    try (DirectoryStream<Path> jars =
+        Files.newDirectoryStream(LIBRARIES, "{picocli,jackson,zookeeper}-*")) {
       for (Path jar : jars) {
         Files.copy(jar, home.resolve("lib/cli").resolve(jar.getFileName()));
       }

@@ -24,7 +24,7 @@ public final class ReleasedDataMain {
   static final String ZONE = "zone-a";
 
   /** The release whose state this program writes. */
-  private static final Release RELEASE = Release.FOURTH;
+  private static final Release RELEASE = Release.FIFTH;
 
   /** The history begins after this revision, as after a move from etcd. */
   private static final long FIRST_REVISION = 1_000;
@@ -193,8 +193,9 @@ public final class ReleasedDataMain {
 
     Node(String journal, Path data) throws IOException {
       int clientPort = Ports.free();
+      TestNodeProcess node = new TestNodeProcess("n1", clientPort, Ports.free(), data.getParent());
       this.process =
-          new TestNodeProcess("n1", clientPort, Ports.free(), data.getParent())
+          TeamTree.serveOn(node)
               .alone()
               .release(
                   arguments ->
@@ -208,7 +209,7 @@ public final class ReleasedDataMain {
               .argument("--quota-mib", "64")
               .argument("--snapshot-entries", Long.toString(SNAPSHOT_ENTRIES))
               .start(ProcessBuilder.Redirect.INHERIT);
-      this.client = new Client(clientPort);
+      this.client = new Client(clientPort, node.zookeeperPort());
       Awaitility.await()
           .atMost(PATIENCE)
           .ignoreExceptions()

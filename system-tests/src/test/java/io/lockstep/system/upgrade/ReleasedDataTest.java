@@ -9,6 +9,7 @@ import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Journal;
 import io.lockstep.ops.config.NodeConfig.Timing;
+import io.lockstep.ops.config.ZooKeeperPort;
 import io.lockstep.ops.node.BackupReader;
 import io.lockstep.ops.node.NewCluster;
 import io.lockstep.ops.node.NodeProcess;
@@ -18,12 +19,14 @@ import io.lockstep.raft.peer.PeerAddress;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
+import io.lockstep.zookeeper.session.SessionTimeouts;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -86,6 +89,12 @@ class ReleasedDataTest {
   @FieldSource("DATA")
   void dataOfTheFourthReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
     assertWorksAfterTheLevelIsRaised(Release.FOURTH, name);
+  }
+
+  @ParameterizedTest
+  @FieldSource("DATA")
+  void dataOfTheFifthReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
+    assertWorksAfterTheLevelIsRaised(Release.FIFTH, name);
   }
 
   private void assertWorksAfterTheLevelIsRaised(Release release, String name) throws Exception {
@@ -187,8 +196,9 @@ class ReleasedDataTest {
   }
 
   private static void run(NodeConfig config, Consumer<Client> requests) throws Exception {
+    int zookeeperPort = Objects.requireNonNull(config.clients().zookeeper()).address().port();
     NodeProcess node = NodeProcess.start(config);
-    try (Client client = new Client(config.client().port())) {
+    try (Client client = new Client(config.client().port(), zookeeperPort)) {
       requests.accept(client);
     } finally {
       node.stop();
@@ -234,7 +244,7 @@ class ReleasedDataTest {
         64 << 20,
         null,
         URI.create(ReleasedDataMain.CLIENT_URL),
-        ClientRules.DEFAULT,
+        rulesWithZooKeeper(),
         null,
         null,
         null,
@@ -242,5 +252,17 @@ class ReleasedDataTest {
         null,
         "",
         NodeConfig.STALL_THRESHOLD);
+  }
+
+  private static ClientRules rulesWithZooKeeper() {
+    ClientRules usual = ClientRules.DEFAULT;
+    return new ClientRules(
+        usual.origins(),
+        usual.connectionsMax(),
+        usual.connectionsPerAddressMax(),
+        usual.etcdProgressMillis(),
+        new ZooKeeperPort(
+            Address.parse("127.0.0.1:" + Ports.free()),
+            new SessionTimeouts(SessionTimeouts.DEFAULT.minMillis(), TeamTree.DAY_MILLIS)));
   }
 }

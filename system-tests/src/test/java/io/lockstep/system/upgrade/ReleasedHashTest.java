@@ -26,7 +26,8 @@ class ReleasedHashTest {
     "FIRST, 2111502165655546296",
     "SECOND, -7143383324527502560",
     "THIRD, -217185156092624379",
-    "FOURTH, 2097451246095827020"
+    "FOURTH, 2097451246095827020",
+    "FIFTH, 2485696873755274999"
   })
   void backupHasTheSameHashInItsReleaseAndInThisVersion(Release release, long hash)
       throws IOException {

@@ -52,6 +52,9 @@ final class ReplicaPair {
     if (release.level >= Level.FOURTH) {
       commands.withUndo();
     }
+    if (release.level >= Level.FIFTH) {
+      commands.withUndoInSteps().withHandOvers();
+    }
     hasShards = profile.shards();
     members = new MemberGenerator(new SplittableRandom(seed));
     name = "seed " + seed + " of " + profile;

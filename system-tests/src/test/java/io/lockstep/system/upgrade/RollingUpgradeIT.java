@@ -96,6 +96,12 @@ class RollingUpgradeIT {
     upgradeWithTheStateOfTheLevel(Release.FOURTH, directory);
   }
 
+  @Test
+  void membersOfTheFifthReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
+      throws Exception {
+    upgradeWithTheStateOfTheLevel(Release.FIFTH, directory);
+  }
+
   private static void upgradeWithTheStateOfTheLevel(Release release, Path directory)
       throws Exception {
     try (MixedCluster cluster = MixedCluster.of(release, directory)) {
@@ -127,7 +133,7 @@ class RollingUpgradeIT {
   private static Team createTeam(
       Release release, TestNodeProcess node, String administrator, String prefix) {
     Team team = Team.create(node.clientPort, administrator, prefix);
-    try (Client client = new Client(node.clientPort)) {
+    try (Client client = new Client(node.clientPort, node.zookeeperPort())) {
       LevelState.of(release, client.with(administrator), team).forEach(LevelState::write);
     }
     return team;
@@ -136,7 +142,7 @@ class RollingUpgradeIT {
   private static void assertWorks(
       Release release, TestNodeProcess node, String administrator, Team team) {
     team.assertWorks(node.clientPort);
-    try (Client client = new Client(node.clientPort)) {
+    try (Client client = new Client(node.clientPort, node.zookeeperPort())) {
       for (LevelState state : LevelState.of(release, client.with(administrator), team)) {
         state.assertWorks();
         state.assertGrantsWork();

@@ -47,14 +47,15 @@ public final class RawSession implements AutoCloseable {
   private int lastXid;
   private long lastZxid;
 
-  private RawSession(int port, long id, byte[] password, long lastZxid) throws IOException {
+  private RawSession(int port, long id, byte[] password, long lastZxid, int timeoutMillis)
+      throws IOException {
     this.lastZxid = lastZxid;
     socket = new Socket(InetAddress.getLoopbackAddress(), port);
     try {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(ANSWER_MILLIS);
       input = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-      Record handshake = new ConnectRequest(0, lastZxid, TIMEOUT_MILLIS, id, password, false);
+      Record handshake = new ConnectRequest(0, lastZxid, timeoutMillis, id, password, false);
       sendBytes(Request.frameOf(List.of(handshake)));
       granted.deserialize(new BinaryInputArchive(readFrame()), "");
     } catch (IOException e) {
@@ -64,15 +65,21 @@ public final class RawSession implements AutoCloseable {
   }
 
   public static RawSession open(int port) throws IOException {
-    RawSession session = new RawSession(port, 0, new byte[16], 0);
+    RawSession session = connect(port, 0, new byte[16], TIMEOUT_MILLIS);
     assertFalse(session.isExpired(), "the server has refused a new session");
     return session;
+  }
+
+  /** Continues the session {@code id}, or opens one if that is 0. */
+  public static RawSession connect(int port, long id, byte[] password, int timeoutMillis)
+      throws IOException {
+    return new RawSession(port, id, password, 0, timeoutMillis);
   }
 
   /** Closes this connection, and asks the server on {@code port} to continue the session. */
   public RawSession resume(int port) throws IOException {
     close();
-    return new RawSession(port, id(), granted.getPasswd(), lastZxid);
+    return new RawSession(port, id(), password(), lastZxid, TIMEOUT_MILLIS);
   }
 
   /** Whether the server has answered the handshake with the end of the session. */
@@ -82,6 +89,10 @@ public final class RawSession implements AutoCloseable {
 
   public long id() {
     return granted.getSessionId();
+  }
+
+  public byte[] password() {
+    return granted.getPasswd();
   }
 
   /** The highest zxid in the header of a reply. */
