@@ -268,7 +268,7 @@ class ContractTreeTest {
   }
 
   @Test
-  void fullQuotaRefusesEachGrowingWriteButNoDeleteResumeOrClose() {
+  void fullQuotaRefusesEachGrowingWriteButNoDeleteOpenResumeOrClose() {
     client.apply(newNode("/a"), newNode("/b"), newNode("/e", Create.EPHEMERAL));
     cluster.setLimit(Limit.QUOTA_BYTES, 1);
 
@@ -280,7 +280,7 @@ class ContractTreeTest {
         new WriteOutcome.Refused(cluster.revision() - 1, 1, TreeError.QUOTA_EXCEEDED),
         outcomes.getFirst());
     assertEquals(List.of("a", "e", "zookeeper"), tree().children("/", null, 9));
-    assertInstanceOf(Failure.QuotaExceeded.class, cluster.apply(TestSession.OPEN));
+    assertInstanceOf(TreeResult.Connected.class, cluster.apply(TestSession.OPEN));
     assertEquals(new Result.Done(), client.resume(TestSession.TIMEOUT).close());
   }
 

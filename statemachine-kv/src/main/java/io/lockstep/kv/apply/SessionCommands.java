@@ -10,6 +10,7 @@ import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.SessionRefused;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.RestoreBatch;
@@ -74,7 +75,7 @@ final class SessionCommands {
     if (draft.tree.sessions().size() >= TreeLimits.SESSIONS_MAX) {
       return new SessionRefused(SessionRefusal.TOO_MANY_SESSIONS);
     }
-    Failure refusal = draft.growthRefusal(Lease.WEIGHT_BYTES + Session.WEIGHT_BYTES);
+    Failure refusal = quotaRefusal(draft);
     if (refusal != null) {
       return refusal;
     }
@@ -87,6 +88,20 @@ final class SessionCommands {
     draft.leases =
         draft.leases.with(draft.newLease(session.lease(), ttl, LeaseKind.OF_SESSION, List.of()));
     return new Connected(session.id(), first.number(), timeout);
+  }
+
+  /**
+   * A client needs a session to delete nodes, so sessions have room beyond a full quota. The state
+   * can be above that room already, after deletes have grown the history or the quota was lowered.
+   * Then a session still opens if all sessions together fit into the room.
+   */
+  private static @Nullable Failure quotaRefusal(Draft draft) {
+    long bytes = Lease.WEIGHT_BYTES + Session.WEIGHT_BYTES;
+    if (draft.level < Level.SIXTH) {
+      return draft.growthRefusal(bytes);
+    }
+    long room = TreeLimits.sessionRoomBytes(draft.limits.quotaBytes());
+    return draft.tree.sessions().size() < room / bytes ? null : draft.growthRefusal(bytes - room);
   }
 
   private static Result resume(Draft draft, ResumeSession resume) {

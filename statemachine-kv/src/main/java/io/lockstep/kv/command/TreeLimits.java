@@ -42,6 +42,11 @@ public final class TreeLimits {
 
   private TreeLimits() {}
 
+  /** From {@link Level#SIXTH} on, new sessions may take this much beyond the cluster's quota. */
+  public static long sessionRoomBytes(long quotaBytes) {
+    return Math.max(1 << 20, quotaBytes / 16);
+  }
+
   /** The margin for delays: a tenth of a session's timeout, and at most a second. */
   public static long marginMillis(int timeoutMillis) {
     return Math.min(timeoutMillis / 10, 1_000);

@@ -54,7 +54,8 @@ final class ModelSessions {
   Result execute(Command.OfTree command) {
     return switch (command) {
       case Command.OpenSession c -> {
-        Failure full = model.quotaRefusal(1_000);
+        long room = model.level < 6 ? 0 : Math.max(1_048_576, model.limits.quotaBytes() / 16);
+        Failure full = 1_000L * (open.size() + 1) <= room ? null : model.quotaRefusal(1_000 - room);
         yield full != null
             ? full
             : connect(
