@@ -84,7 +84,7 @@ final class IdleWatches {
       return false;
     }
     if (events == null && position < log.compacted()) {
-      index.takeAny().wake(position); // It finds the gap, and reports it.
+      index.takeAny().wake(position); // It crosses a raise of the revision, or reports the gap.
       return true;
     }
     if (events == null) {

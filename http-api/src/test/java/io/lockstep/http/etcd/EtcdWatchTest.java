@@ -3,12 +3,14 @@ package io.lockstep.http.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.http.fixture.BulkWrites;
 import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.kv.command.Command;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -179,6 +181,23 @@ class EtcdWatchTest {
       assertEquals(
           "{'result':{'header':{},'canceled':true,'compact_revision':'" + oldest + "'}}",
           next(watch));
+    }
+  }
+
+  @Test
+  void raisedRevisionCancelsOnlyNewWatchesOfEarlierRevisions() throws IOException {
+    put("a", "1");
+    String request = "{'create_request':{'key':'YQ==','start_revision':2}}";
+    try (Connection watch = watch(request)) {
+      assertTrue(next(watch).contains("'created':true"));
+      assertTrue(next(watch).contains("'mod_revision':'2'"));
+      BulkWrites.apply(node, new Command.RaiseRevision(5_000));
+      put("a", "2");
+      assertTrue(next(watch).contains("'mod_revision':'5001'"));
+    }
+    try (Connection watch = watch(request)) {
+      assertTrue(next(watch).contains("'created':true"));
+      assertTrue(next(watch).contains("'compact_revision':'5000'"));
     }
   }
 

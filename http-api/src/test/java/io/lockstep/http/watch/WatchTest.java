@@ -79,6 +79,21 @@ class WatchTest {
   }
 
   @Test
+  void openWatchContinuesAfterTheRevisionIsRaised() throws Exception {
+    long first = put("a", "1");
+    try (Stream stream = watch("/v1/watch/a?from=" + first, LINES)) {
+      assertEquals(first, nextChange(stream).path("revision").asLong());
+      put("other", "1");
+      assertEquals(200, LONE.http().post("/v1/cluster/revision", "{\"at_least\":5000}").status());
+      for (int i = 0; i < 2; i++) {
+        long revision = put("a", "2");
+        assertEquals(revision, nextChange(stream).path("revision").asLong());
+      }
+    }
+    assertEquals(410, LONE.http().get("/v1/watch/a?from=" + first).status());
+  }
+
+  @Test
   void putEventHasTheFieldsOfTheKey() throws Exception {
     LONE.http().put("/v1/kv/c", "{}", "Content-Type: application/json");
     JsonNode shown = LONE.http().get("/v1/kv/c").json();

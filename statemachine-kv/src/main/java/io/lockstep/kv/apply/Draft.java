@@ -312,7 +312,7 @@ final class Draft {
   void raiseRevision(long revision) {
     closeRevision();
     if (revision > revision()) {
-      log = EventLog.startingAt(revision, now, stamp(), keys, List.of()).withClock(log.clock());
+      log = log.raisedTo(revision, now, stamp(), keys);
     }
   }
 

@@ -9,6 +9,7 @@ import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Invariant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The revisions that are not compacted, each with its events and its key space. Immutable: {@link
@@ -39,6 +40,7 @@ public final class EventLog {
 
   private final long etcdCompaction;
   private final RevisionClock clock;
+  private final RevisionsBeforeRaise beforeRaise;
 
   private EventLog(
       OrderedMap<Long, RevisionChunk> closed,
@@ -46,13 +48,15 @@ public final class EventLog {
       long compacted,
       long compactedWeightSum,
       long etcdCompaction,
-      RevisionClock clock) {
+      RevisionClock clock,
+      RevisionsBeforeRaise beforeRaise) {
     this.closed = closed;
     this.open = open;
     this.compacted = compacted;
     this.compactedWeightSum = compactedWeightSum;
     this.etcdCompaction = etcdCompaction;
     this.clock = clock;
+    this.beforeRaise = beforeRaise;
   }
 
   /** The log of an empty cluster, at revision 1. */
@@ -74,7 +78,36 @@ public final class EventLog {
     Revision first = new Revision(number, clusterTimeMillis, stamp, events, weight);
     OrderedMap<Long, RevisionChunk> none =
         OrderedMap.natural((last, chunk) -> chunk.sumOfDigests());
-    return new EventLog(none, RevisionChunk.of(first, keys), number - 1, 0, 0, RevisionClock.UNSET);
+    return new EventLog(
+        none,
+        RevisionChunk.of(first, keys),
+        number - 1,
+        0,
+        0,
+        RevisionClock.UNSET,
+        RevisionsBeforeRaise.NONE);
+  }
+
+  /** Returns a log whose only revision has a higher number than the latest, and no events. */
+  public EventLog raisedTo(long number, long clusterTimeMillis, Stamp stamp, KeySpace keys) {
+    EventLog fresh = startingAt(number, clusterTimeMillis, stamp, keys, List.of());
+    return new EventLog(
+        fresh.closed,
+        fresh.open,
+        fresh.compacted,
+        0,
+        0,
+        clock,
+        beforeRaise.plus(this, fresh.latest()));
+  }
+
+  /**
+   * The revision that follows {@code number}; null if there is none, or if it is lost. If there is
+   * one, no later revision is lost. Until the next compaction this also finds the {@link
+   * RevisionsBeforeRaise}, which differ between members, so use it only for watches.
+   */
+  public @Nullable Revision after(long number) {
+    return contains(number + 1) ? at(number + 1) : beforeRaise.after(number);
   }
 
   /** The latest revision. */
@@ -107,7 +140,7 @@ public final class EventLog {
 
   /** Returns this log with another {@link #etcdCompaction}. */
   public EventLog withEtcdCompaction(long revision) {
-    return new EventLog(closed, open, compacted, compactedWeightSum, revision, clock);
+    return new EventLog(closed, open, compacted, compactedWeightSum, revision, clock, beforeRaise);
   }
 
   public RevisionClock clock() {
@@ -115,7 +148,8 @@ public final class EventLog {
   }
 
   public EventLog withClock(RevisionClock changed) {
-    return new EventLog(closed, open, compacted, compactedWeightSum, etcdCompaction, changed);
+    return new EventLog(
+        closed, open, compacted, compactedWeightSum, etcdCompaction, changed, beforeRaise);
   }
 
   /** The earliest wall-clock time for which {@link #revisionAt} has a result; 0 for none. */
@@ -251,7 +285,13 @@ public final class EventLog {
     Revision next = new Revision(before.number() + 1, clusterTimeMillis, stamp, events, weightSum);
     if (open.hasRoomFor(next.events())) {
       return new EventLog(
-          closed, open.with(next, keys), compacted, compactedWeightSum, etcdCompaction, clock);
+          closed,
+          open.with(next, keys),
+          compacted,
+          compactedWeightSum,
+          etcdCompaction,
+          clock,
+          beforeRaise);
     }
     return new EventLog(
         closed.put(before.number(), open),
@@ -259,7 +299,8 @@ public final class EventLog {
         compacted,
         compactedWeightSum,
         etcdCompaction,
-        clock);
+        clock,
+        beforeRaise);
   }
 
   /**
@@ -275,7 +316,14 @@ public final class EventLog {
     long weightSum = at(floor).weightSum();
     OrderedMap<Long, RevisionChunk> later = closed.from(oldest);
     if (isInOpenChunk(oldest)) {
-      return new EventLog(later, open.from(oldest), floor, weightSum, etcdCompaction, clock);
+      return new EventLog(
+          later,
+          open.from(oldest),
+          floor,
+          weightSum,
+          etcdCompaction,
+          clock,
+          RevisionsBeforeRaise.NONE);
     }
     RevisionChunk first = chunkOf(oldest);
     return new EventLog(
@@ -284,7 +332,8 @@ public final class EventLog {
         floor,
         weightSum,
         etcdCompaction,
-        clock);
+        clock,
+        RevisionsBeforeRaise.NONE);
   }
 
   /**
@@ -331,7 +380,7 @@ public final class EventLog {
     return (etcdCompaction == 0 ? digest : digest.add(etcdCompaction)).value();
   }
 
-  private static long weightOf(List<Event> events) {
+  static long weightOf(List<Event> events) {
     long weight = REVISION_OVERHEAD_BYTES;
     for (Event event : events) {
       weight += EVENT_OVERHEAD_BYTES + bytesOf(event);

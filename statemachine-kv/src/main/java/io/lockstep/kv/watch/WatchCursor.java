@@ -27,6 +27,12 @@ public final class WatchCursor {
   private int nextBlock;
 
   /**
+   * Whether the cursor has read a log without a gap. Only then does it cross a raise of the
+   * revision: a new watch at a compacted revision may have that number from another store.
+   */
+  private boolean hasBegun;
+
+  /**
    * A cursor for the events after revision {@code after}, which may be in the future. A watch with
    * {@code from=R} begins after {@code R - 1}.
    */
@@ -52,6 +58,7 @@ public final class WatchCursor {
     WatchCursor copy = new WatchCursor(selection, position, withPrevious, blocks);
     copy.open = open;
     copy.nextBlock = nextBlock;
+    copy.hasBegun = hasBegun;
     return copy;
   }
 
@@ -100,11 +107,13 @@ public final class WatchCursor {
     if (open != null) {
       return nextPart(open, head);
     }
+    if (position < log.compacted()) {
+      Revision kept = hasBegun ? log.after(position) : null;
+      return kept == null ? new Gap(log.compacted() + 1) : nextPart(kept, head);
+    }
+    hasBegun = true;
     if (position >= head) {
       return new Changes(List.of(), position, false);
-    }
-    if (position < log.compacted()) {
-      return new Gap(log.compacted() + 1);
     }
     List<Frame> frames = new ArrayList<>();
     RevisionCursor revisions = log.from(position + 1);

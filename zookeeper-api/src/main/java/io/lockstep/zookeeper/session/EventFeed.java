@@ -115,8 +115,8 @@ final class EventFeed {
     KvView before = passed;
     if (before == null || table.isEmpty() || before.revision() == latest.revision()) {
       settle(latest);
-    } else if (latest.readable(before.revision() + 1)) {
-      walk = new EventWalk(table, latest, before.revision() + 1, eventNumber);
+    } else if (latest.events().after(before.revision()) != null) {
+      walk = new EventWalk(table, latest, before.revision(), eventNumber);
     } else {
       settle(latest);
       eventsMissed.run();

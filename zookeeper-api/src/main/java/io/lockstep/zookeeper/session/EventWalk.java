@@ -6,7 +6,6 @@ import io.lockstep.kv.tree.NodeEvent;
 import io.lockstep.kv.tree.NodePaths;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Revision;
-import io.lockstep.kv.watch.RevisionCursor;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.zookeeper.wire.EventType;
 import io.lockstep.zookeeper.wire.Replies;
@@ -25,7 +24,6 @@ final class EventWalk {
 
   final KvView target;
   private final WatchTable table;
-  private final RevisionCursor revisions;
   private final Deque<Notice> notices = new ArrayDeque<>();
   private Iterator<Event> events = Collections.emptyIterator();
   private long revision;
@@ -35,14 +33,14 @@ final class EventWalk {
   private WatchTable.@Nullable Watch watch;
 
   /**
-   * Begins with a revision that {@code target} has.
+   * Begins after the revision {@code passed}. {@code target} must have the next one.
    *
    * @param number is above those of the events of earlier walks
    */
-  EventWalk(WatchTable table, KvView target, long firstRevision, long number) {
+  EventWalk(WatchTable table, KvView target, long passed, long number) {
     this.table = table;
     this.target = target;
-    this.revisions = target.events().from(firstRevision);
+    this.revision = passed;
     this.number = number;
   }
 
@@ -62,7 +60,7 @@ final class EventWalk {
           addNotices(change.node());
         }
       } else {
-        Revision next = revisions.next();
+        Revision next = target.events().after(revision);
         if (next == null) {
           return true;
         }

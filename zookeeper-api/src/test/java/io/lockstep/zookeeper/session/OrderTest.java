@@ -246,4 +246,48 @@ class OrderTest {
     assertTrue(loop.hasLogged("no longer has the events"));
     write(newNode("/a", 0));
   }
+
+  @Test
+  void raisedRevisionKeepsAConnectionAndItsWatches() {
+    client.call(read(OpCode.GET_DATA, "/", true));
+    BulkWrites.apply(node, new Command.RaiseRevision(5_000));
+    assertEquals(List.of(), client.seen());
+    write(set("/", 1));
+    Reply event = client.next();
+    assertEquals("DATA_CHANGED /", event.summary());
+    assertEquals(5_001, event.zxid());
+  }
+
+  @Test
+  void undeliveredEventsAroundRaisesOfTheRevisionArriveInOrder() {
+    write(newNode("/1", 0), newNode("/2", 0), newNode("/3", 0));
+    client.call(addWatch("/", true));
+    loop.settle();
+    for (int i = 1; i <= 3; i++) {
+      TreeWrite write = TreeWrite.of(new TreeStep.Delete("/" + i, -1));
+      BulkWrites.apply(node, new Command.WriteTree(other.session, 1, List.of(), List.of(write)));
+      BulkWrites.apply(node, new Command.RaiseRevision(5_000L * i));
+    }
+    assertEquals(List.of("DELETED /1", "DELETED /2", "DELETED /3"), client.seen());
+  }
+
+  @Test
+  void clientWithAZxidFromBeforeARaiseRestoresItsWatches() {
+    write(newNode("/same", 0), newNode("/set", 0));
+    long zxid = node.coordinator.view().revision();
+    write(set("/set", 1));
+    BulkWrites.apply(node, new Command.RaiseRevision(5_000));
+    TestClient again =
+        new TestClient(loop)
+            .hello(zxid, client.timeoutMillis, client.session, client.password)
+            .awaitSession();
+    List<String> none = List.of();
+    again.send(
+        new Call(
+            OpCode.SET_WATCHES2,
+            new SetWatches2(zxid, List.of("/same", "/set"), none, none, none, none)));
+    assertEquals(List.of("DATA_CHANGED /set", "reply 1"), again.summaries(2));
+    write(set("/same", 1));
+    assertEquals(List.of("DATA_CHANGED /same"), again.seen());
+  }
 }

@@ -3,6 +3,7 @@ package io.lockstep.system.clients.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Json;
@@ -230,18 +231,25 @@ class ImportEtcdIT {
   }
 
   @Test
-  void raiseOfTheRevisionEndsOpenWatchesWithAGap() throws Exception {
-    try (ResponseStream watch = lockstep.api().open(Request.get("/v1/watch/gap"))) {
+  void raiseOfTheRevisionKeepsOpenWatches() throws Exception {
+    try (ResponseStream watch = lockstep.api().open(Request.get("/v1/watch/raised"))) {
+      assertWatchSees(watch, "first-value");
       long raised = lockstep.revision() + 1_000;
       Json body = Json.object().put("at_least", raised);
       Request raise = Request.post("/v1/cluster/revision").body(body);
       Json answer = lockstep.api().call(raise.retry(Request.Retry.REPEATABLE)).json();
       assertEquals(raised, answer.number("revision"));
-      StringBuilder text = new StringBuilder();
-      for (byte[] bytes; (bytes = watch.read(Duration.ofMinutes(1))) != null; ) {
-        text.append(new String(bytes, UTF_8));
-      }
-      assertTrue(text.toString().contains("gap"), text::toString);
+      assertWatchSees(watch, "second-value");
+    }
+  }
+
+  private void assertWatchSees(ResponseStream watch, String value) throws Exception {
+    lockstep.put("raised", value, 0);
+    StringBuilder text = new StringBuilder();
+    while (text.indexOf(value) < 0) {
+      byte[] bytes = watch.read(Duration.ofMinutes(1));
+      assertNotNull(bytes, text::toString);
+      text.append(new String(bytes, UTF_8));
     }
   }
 
