@@ -57,7 +57,7 @@ final class CountingClient implements Runnable {
       }
       Http.Answer answer = context.send("PUT", "/v1/kv/" + key, value, headers);
       boolean done = answer.status() == 200 || answer.status() == 201;
-      if (done || answer.status() == 412) {
+      if (done || answer.status() == 412 || answer.textOr("code", "").equals("quota-exceeded")) {
         context.history.add(
             new History.KeyedAnswer(request, key, done ? answer.number("mod_revision") : 0));
         if (!again) {

@@ -23,9 +23,9 @@ enum Disturbance {
   SLOW_ELECTION;
 
   /** Writes the data that it needs, before any client starts. */
-  void prepare(TestBed bed) throws InterruptedException {
+  void prepare(TestBed bed) {
     switch (this) {
-      case BACKUP -> StoredData.fill(bed);
+      case BACKUP, FULL_QUOTA -> StoredData.fill(bed);
       case JOINING_MEMBER -> StoredData.fillSnapshot(bed);
       default -> {}
     }

@@ -2,85 +2,41 @@ package io.lockstep.system.production;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockstep.system.harness.Figures;
+import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Pause;
-import io.lockstep.system.harness.Recurring;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 
-/** A producer keeps the cluster's quota full. A new consumer must still connect and delete. */
+/** The cluster's quota is full. A new consumer must still connect and delete. */
 final class FullQuota {
-  private static final int NO_ROOM = 507;
-  private static final long ROOM_BYTES = 2_000_000;
+  /** Well below the stored data, so that the deletes of other clients make no room. */
+  private static final long QUOTA_BYTES = 16 << 20;
 
-  private final HttpStore producer;
-  private int keys;
+  private FullQuota() {}
 
-  private FullQuota(TestBed bed) {
-    producer = bed.application.http(bed.balancer.endpoint, HttpStore.DEFAULT_DEADLINE);
-  }
-
+  /** Needs the data of {@link StoredData#fill}. */
   static void run(Scene scene) throws Exception {
     TestBed bed = scene.bed();
-    Store queue = Protocol.ZOOKEEPER.connect(bed.application, bed.balancer.endpoint);
-    assertEquals(Outcome.DONE, queue.put("item", Floods.value(1_000)));
-    queue.close();
-    long usual =
-        StoredData.setQuota(
-            bed, Figures.of(bed.cluster.leader(), "lockstep_state_bytes") + ROOM_BYTES);
-    FullQuota quota = new FullQuota(bed);
+    Store producer = Protocol.ZOOKEEPER.connect(bed.application, bed.balancer.endpoint);
+    assertEquals(Outcome.DONE, producer.put("item", Floods.value(1_000)));
+    producer.close();
+    long usual = StoredData.setQuota(bed, QUOTA_BYTES);
     try {
-      quota.fill(100_000);
-      quota.keepFull(scene);
+      Pause.of(scene.length());
+      assertEquals("quota-exceeded", Kv.at(bed.cluster.leader()).put("more", "x").text("code"));
+      consume(bed);
+      scene.report().note("a new ZooKeeper client connected, and deleted a node");
     } finally {
-      quota.producer.close();
       StoredData.setQuota(bed, usual);
     }
   }
 
-  private void keepFull(Scene scene) throws Exception {
-    Recurring refill =
-        Recurring.start(
-            "producer",
-            self -> {
-              fill(1_000);
-              self.pause(200);
-            });
-    try {
-      Pause.of(scene.length());
-      consume(scene.bed());
-      scene.report().note("new ZooKeeper clients connected, and one deleted a node");
-    } finally {
-      refill.end();
-    }
-  }
-
-  /** Opens several sessions, because other clients free enough bytes for one now and then. */
   private static void consume(TestBed bed) throws Exception {
-    List<ZooKeeper> consumers = new ArrayList<>();
+    ZooKeeper consumer =
+        bed.application.zookeeper(bed.balancer.endpoint, ZooKeeperHolder.TIMEOUT, _ -> {});
     try {
-      for (int i = 0; i < 10; i++) {
-        consumers.add(
-            bed.application.zookeeper(bed.balancer.endpoint, ZooKeeperHolder.TIMEOUT, _ -> {}));
-      }
-      consumers.getLast().delete("/app/item", -1);
+      consumer.delete("/app/item", -1);
     } finally {
-      Parallel.forEach(consumers, ZooKeeper::close);
-    }
-  }
-
-  /** Writes ever smaller values, until one byte is refused. */
-  private void fill(int largestBytes) {
-    for (int bytes = largestBytes; bytes > 0; bytes /= 10) {
-      byte[] value = Floods.value(bytes);
-      Awaitility.await("a full quota")
-          .atMost(TestBed.BOUND)
-          .pollInSameThread()
-          .pollInterval(Duration.ofMillis(1))
-          .until(() -> producer.send("PUT", "app/fill-" + keys++, value).status() == NO_ROOM);
+      consumer.close();
     }
   }
 }

@@ -1,7 +1,5 @@
 package io.lockstep.system.production;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
@@ -42,9 +40,9 @@ final class StoredData {
   }
 
   /** Writes 20 MB, on links without a limit. */
-  static void fill(TestBed bed) throws InterruptedException {
+  static void fill(TestBed bed) {
     bed.links.removeLimits();
-    Store store = bed.application.http(Endpoint.of(bed.cluster.leader()), TestBed.BOUND);
+    HttpStore store = bed.application.http(Endpoint.of(bed.cluster.leader()), TestBed.BOUND);
     byte[] value = Floods.value(Floods.LARGE_BYTES);
     try {
       for (int i = 0; i < VALUES; i++) {
@@ -64,15 +62,17 @@ final class StoredData {
    * Overwrites the 20 MB until the leader has taken two snapshots. The last one then holds no
    * earlier data, and the start of the log is deleted.
    */
-  static void fillSnapshot(TestBed bed) throws InterruptedException {
+  static void fillSnapshot(TestBed bed) {
     TestNodeProcess leader = bed.cluster.leader();
     Set<Long> snapshots = new HashSet<>(Set.of(Figures.of(leader, "lockstep_snapshot_index")));
-    for (int round = 0; snapshots.size() < 3; round++) {
-      assertTrue(round < 30, "the leader takes no snapshots");
-      fill(bed);
-      compact(bed);
-      snapshots.add(Figures.of(leader, "lockstep_snapshot_index"));
-    }
+    Program.until(
+        "two snapshots",
+        () -> {
+          fill(bed);
+          compact(bed);
+          snapshots.add(Figures.of(leader, "lockstep_snapshot_index"));
+          return snapshots.size() > 2;
+        });
   }
 
   /** Sets the quota of the cluster, and returns the one before. */
