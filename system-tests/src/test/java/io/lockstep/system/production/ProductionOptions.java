@@ -32,8 +32,9 @@ record ProductionOptions(Settings settings, List<Disturbance> kinds, @Nullable D
         --home DIR        run this built checkout or unpacked archive
 
       Prints a report for each disturbance. Ends with status 1 unless all held.
-      Kinds:\s\
+      Kinds:\
       """
+          + " "
           + List.of(Disturbance.values());
 
   /** Throws {@link IllegalArgumentException} with a message for the user. */
