@@ -4,8 +4,6 @@ import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -64,15 +62,18 @@ final class StoredData {
    */
   static void fillSnapshot(TestBed bed) {
     TestNodeProcess leader = bed.cluster.leader();
-    Set<Long> snapshots = new HashSet<>(Set.of(Figures.of(leader, "lockstep_snapshot_index")));
-    Program.until(
-        "two snapshots",
-        () -> {
-          fill(bed);
-          compact(bed);
-          snapshots.add(Figures.of(leader, "lockstep_snapshot_index"));
-          return snapshots.size() > 2;
-        });
+    for (int snapshot = 0; snapshot < 2; snapshot++) {
+      long before = Figures.of(leader, "lockstep_snapshot_index");
+      // A snapshot is due after 64 MiB of entries.
+      for (int round = 0; round < 4; round++) {
+        fill(bed);
+        compact(bed);
+      }
+      Awaitility.await("a snapshot")
+          .atMost(Program.BOUND)
+          .pollInterval(Duration.ofMillis(500))
+          .until(() -> Figures.of(leader, "lockstep_snapshot_index") > before);
+    }
   }
 
   /** Sets the quota of the cluster, and returns the one before. */
