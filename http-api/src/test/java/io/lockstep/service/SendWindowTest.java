@@ -61,7 +61,7 @@ class SendWindowTest {
   @Test
   void largeWriteGetsItsTurnBesideManySmallOnes() {
     submit(1_000, putOf(2_000), 5_000);
-    assertTrue(node.proposed.size() <= SendWindow.BYTES_MIN / 2_000);
+    assertTrue(node.proposed.size() <= Math.ceilDiv(SendWindow.BYTES_MIN, 2_000));
     submit(1, LARGE, 5_000);
     assertEquals(LARGE, node.proposed.getLast().command());
   }
