@@ -122,7 +122,7 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: client, scheme: HTTPS}
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 2
           volumeMounts:
             - {name: data, mountPath: /var/lib/lockstep}
@@ -224,7 +224,7 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: client, scheme: HTTPS}
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 2
           volumeMounts:
             - {name: data, mountPath: /var/lib/lockstep}
@@ -326,7 +326,7 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: client, scheme: HTTPS}
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 2
           volumeMounts:
             - {name: data, mountPath: /var/lib/lockstep}

@@ -100,7 +100,7 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: client, scheme: HTTPS}
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 2
           volumeMounts:
             - {name: data, mountPath: /var/lib/lockstep}

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * One address in front of the nodes, like the Service of the Helm chart. A node gets no new
- * connections after three failed probes, which are 5 s apart, and keeps those that it has. The
+ * connections after three failed probes, which are 2 s apart, and keeps those that it has. The
  * process ends with the network.
  */
 final class Balancer {
@@ -50,7 +50,7 @@ final class Balancer {
         new StringBuilder("listen tree\n  bind :%d\n".formatted(endpoint.zookeeperPort()));
     for (TestNodeProcess node : nodes) {
       clients.append(
-          "  server %s %s check check-ssl verify none inter 5s fall 3 rise 1\n"
+          "  server %s %s check check-ssl verify none inter 2s fall 3 rise 1\n"
               .formatted(node.id, node.uri("").getAuthority()));
       tree.append(
           "  server %1$s %2$s track clients/%1$s\n".formatted(node.id, node.zookeeperAddress()));
