@@ -7,6 +7,7 @@ import io.lockstep.raft.peer.PeerTransport;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +67,13 @@ final class PeriodicChecks {
       PeerTransport transport, KvStateMachine machine, NodeConfig config, RaftOptions options) {
     RoundTripWarning roundTrips = new RoundTripWarning(config.timing(), options);
     vertx.setPeriodic(
-        RoundTripWarning.PERIOD_MILLIS, id -> roundTrips.check(transport.stats().links()));
+        RoundTripWarning.PERIOD_MILLIS,
+        id -> {
+          var links = new TreeMap<>(transport.stats().links());
+          // On a full link the round trip includes a queue, which another timing would not shorten.
+          links.keySet().removeIf(peer -> transport.fullLink(peer) != null);
+          roundTrips.check(links);
+        });
     QuotaWarning quota = new QuotaWarning(Runtime.getRuntime().maxMemory());
     vertx.setPeriodic(
         QuotaWarning.PERIOD_MILLIS, id -> quota.check(machine.view().limits().quotaBytes()));
