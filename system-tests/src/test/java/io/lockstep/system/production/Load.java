@@ -1,5 +1,6 @@
 package io.lockstep.system.production;
 
+import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.Recurring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,9 @@ import java.util.stream.Stream;
 final class Load implements AutoCloseable {
   /** Without it, refused requests would keep the processors busy instead of the links. */
   private static final long PAUSE_AFTER_FAILURE_MILLIS = 1_000;
+
+  /** A hundred TLS handshakes at one moment would also test the processors. */
+  private static final Duration START_INTERVAL = Duration.ofMillis(40);
 
   /** The request of the client with this number. */
   interface Request {
@@ -28,12 +32,14 @@ final class Load implements AutoCloseable {
   private final Report report;
 
   /** Starts clients that share these stores, and rest after each success. It closes the stores. */
-  Load(String title, List<Store> stores, int count, Duration rest, Report report, Request request) {
+  Load(String title, List<Store> stores, int count, Duration rest, Report report, Request request)
+      throws InterruptedException {
     this.title = title;
     this.stores = stores;
     this.report = report;
     for (int i = 0; i < count; i++) {
       int client = i;
+      Pause.of(START_INTERVAL);
       clients.add(
           Recurring.start(
               title,

@@ -22,7 +22,7 @@ record Scene(TestBed bed, Holders holders, Duration length, Report report) {
   }
 
   /** Starts a few patient writers at the balancer, which show that writes go on. */
-  Load steadyWrites() {
+  Load steadyWrites() throws Exception {
     Store store = bed.application.http(bed.balancer.endpoint, Duration.ofSeconds(15));
     return new Load(
         "steady writes",
