@@ -45,7 +45,7 @@ class TraceValidationTest {
               RaftBug.LEADER_COUNTS_UNFLUSHED, 5L,
               RaftBug.REPLIES_BEFORE_FLUSH, 6L,
               RaftBug.VOTES_BEFORE_FLUSH, 2L,
-              RaftBug.FORGETS_ITS_VOTE, 1815L));
+              RaftBug.FORGETS_ITS_VOTE, 3867L));
 
   private static final int BUG_SEEDS_MAX = 500;
   private static final Pattern EXPLAINED = Pattern.compile("<<\"explained\", (\\d+), (\\d+)>>");
