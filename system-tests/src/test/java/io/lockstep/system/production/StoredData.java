@@ -64,8 +64,9 @@ final class StoredData {
     TestNodeProcess leader = bed.cluster.leader();
     for (int snapshot = 0; snapshot < 2; snapshot++) {
       long before = Figures.of(leader, "lockstep_snapshot_index");
-      // A snapshot is due after 64 MiB of entries.
-      for (int round = 0; round < 4; round++) {
+      // A snapshot is due after 64 MiB of entries, and after as many bytes as the last one has.
+      long dueBytes = Math.max(64 << 20, Figures.of(leader, "lockstep_snapshot_bytes"));
+      for (long written = 0; written <= dueBytes; written += (long) VALUES * Floods.LARGE_BYTES) {
         fill(bed);
         compact(bed);
       }
