@@ -13,6 +13,8 @@ import io.lockstep.raft.sim.RecordedStep.ModelRole;
 import io.lockstep.raft.sim.RecordedStep.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,9 @@ final class RecordedLife {
 
   private final List<Long> written = new ArrayList<>();
   private int forced;
+
+  /** The core's log at the moment at which it entered each term that is not durable yet. */
+  private final Map<Long, List<Long>> logsBeforeTerm = new TreeMap<>();
 
   /** Whether entries were truncated and their replacements are not written yet. */
   private boolean replacing;
@@ -58,7 +63,19 @@ final class RecordedLife {
     note(true, Promise.NONE);
   }
 
+  /**
+   * A term can reach the disk before entries that the node accepted earlier. The model must receive
+   * these in the earlier term, as entries that are not flushed.
+   */
   void saved(HardState hardState) {
+    List<Long> accepted = logsBeforeTerm.remove(hardState.term());
+    if (accepted != null
+        && hardState.term() > durable.term()
+        && accepted.size() > log.size()
+        && accepted.subList(0, log.size()).equals(log)) {
+      log = accepted;
+      note(false, Promise.NONE);
+    }
     durable = hardState;
     note(false, Promise.NONE);
   }
@@ -92,6 +109,8 @@ final class RecordedLife {
     long term = 0;
     for (Effect effect : effects) {
       switch (effect) {
+        case Effect.SaveHardState save ->
+            logsBeforeTerm.putIfAbsent(save.hardState().term(), List.copyOf(core));
         case Effect.TruncateLog truncate -> truncate(core, truncate.fromIndex());
         case Effect.AppendLog append -> append.entries().forEach(this::append);
         case Effect.CompactLog _, Effect.RestoreSnapshot _ ->
