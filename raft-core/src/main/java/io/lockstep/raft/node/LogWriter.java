@@ -267,7 +267,14 @@ final class LogWriter {
       queued.decrementAndGet();
       switch (next) {
         case LogOperation.Append append -> written += append(append);
-        case LogOperation.Truncate(long fromIndex) -> log.truncateFrom(fromIndex);
+        case LogOperation.Truncate(long fromIndex) -> {
+          if (keptFrom > 0) {
+            compact(
+                keptFrom); // The store deletes nothing between a truncation and the next append.
+            keptFrom = 0;
+          }
+          log.truncateFrom(fromIndex);
+        }
         case LogOperation.Restore restore -> restore(restore);
         case LogOperation.Read read -> read(read, read.toExclusive());
         case LogOperation.Compact(long firstKept) -> keptFrom = Math.max(keptFrom, firstKept);

@@ -144,6 +144,13 @@ class LogWriterTest {
   }
 
   @Test
+  void compactionComesBeforeALaterTruncation() {
+    node.start();
+    node.effects(append(1, 5, 1), new Effect.CompactLog(2), new Effect.TruncateLog(4));
+    assertEquals(List.of("append 1+5", "compact 2", "truncate 4"), node.trace.subList(1, 4));
+  }
+
+  @Test
   void truncationsAndAppendsKeepTheirOrder() {
     node.start();
     node.effects(append(1, 5, 1), new Effect.TruncateLog(3), append(3, 3, 2));
