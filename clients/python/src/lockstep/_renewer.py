@@ -89,13 +89,14 @@ class Renewer:
         return bool(self._renewals)
 
     def tick(self) -> None:
-        live = []
+        # The clock comes first, so that all entries that are due by then share a request.
+        now, live = self._api.clock(), []
         for entry in self.entries():
             if self._is_live(entry):
                 live.append(entry)
             elif not _is_releasing(entry):
                 self._renewals.pop(entry.timer, None)
-        self._start_renewals(live)
+        self._start_renewals(live, now)
 
     def entries(self) -> list[_Entry]:
         return list(self._renewals.copy().values())
@@ -110,8 +111,7 @@ class Renewer:
             self._api.log.warning(_UNREACHABLE, entry.timer.subject, entry.place)
         return True
 
-    def _start_renewals(self, entries: list[_Entry]) -> None:
-        now = self._api.clock()
+    def _start_renewals(self, entries: list[_Entry], now: float) -> None:
         if not any(entry.timer.is_due(now) for entry in entries):
             return
         in_bulk = now >= self._bulk_allowed_at
