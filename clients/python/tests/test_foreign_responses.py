@@ -32,6 +32,8 @@ FOREIGN = [
     response(404, b'{"code":"NotFound"}'),
     response(404, b'{"code":"route-not-found"}'),
     response(403, b'{"code":"forbidden"}'),
+    response(409, b'{"code":"lease-not-found"}'),
+    response(410, b'{"code":"api-retired"}'),
     response(404, b'{"code":404,"outcome":"not_applied"}', MARK),
     response(404, b"page not found", MARK),
     response(307, b"", b"Location: /elsewhere\r\n"),

@@ -27,7 +27,9 @@ _FIELDS = {
 }
 # The status and code of the refusals that no intermediary sends. A mock may omit their outcome.
 _REFUSALS = (
-    "(409|410|412|422|423) (compacted|[a-z]+(-[a-z]+)+)"
+    "(409|422) (?!.*-not-found)[a-z]+(-[a-z]+)+"
+    "|410 (lease-expired|ticket-ended|compacted|cluster-mismatch)"
+    "|412 (revision-mismatch|key-exists|key-missing|stale-token)|423 (lock-held|period-running)"
     "|404 (key|lease|latch|name|group|worker|node|session|member|request|ticket|candidate)"
     "-not-found|404 (election-vacant|no-such-route|unknown-verb)"
 )

@@ -84,9 +84,13 @@ final class RandomFaults {
     List<Integer> statuses = List.of(200, 204, 301, 400, 401, 403, 404, 409, 410, 429, 500, 502);
     List<String> bodies =
         List.of("", "404 page not found", "<html></html>", "{}", "{\"code\":\"lease-not-found\"}");
-    return http(dice.pick(List.of("intercept_request", "intercept_answer")), "")
-        .put("status", dice.pick(statuses))
-        .put("text", dice.pick(bodies));
+    ObjectNode fault = http(dice.pick(List.of("intercept_request", "intercept_answer")), "");
+    int status = dice.pick(statuses);
+    String body = dice.pick(bodies);
+    // Clients must believe Lockstep's own pair of status and code, because mocks send only that.
+    return fault
+        .put("status", status)
+        .put("text", status == 404 ? body.replace("lease", "route") : body);
   }
 
   private static ObjectNode requests(Dice dice) {

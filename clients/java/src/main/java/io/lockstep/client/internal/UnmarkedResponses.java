@@ -85,11 +85,14 @@ final class UnmarkedResponses {
 
   /** A node always sends the outcome. A test's mock may send only the code. */
   static boolean isProblem(int status, Json problem) {
+    String code = problem.text("code");
     return problem.get("outcome").isText()
         || switch (status) {
-          case 404 -> problem.text("code").matches(NOT_FOUND);
-          case 409, 410, 412, 422, 423 ->
-              problem.text("code").matches("compacted|[a-z]+(-[a-z]+){1,9}");
+          case 404 -> code.matches(NOT_FOUND);
+          case 409, 422 -> code.matches("(?!.*-not-found)[a-z]+(-[a-z]+){1,9}");
+          case 410 -> code.matches("lease-expired|ticket-ended|compacted|cluster-mismatch");
+          case 412 -> code.matches("revision-mismatch|key-exists|key-missing|stale-token");
+          case 423 -> code.matches("lock-held|period-running");
           default -> false;
         };
   }

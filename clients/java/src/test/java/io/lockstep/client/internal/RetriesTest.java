@@ -236,6 +236,8 @@ class RetriesTest {
         "404|{'code':'route-not-found'}",
         "409|{'code':'Conflict'}",
         "413|too large",
+        "409|{\"code\":\"lease-not-found\"}",
+        "410|{\"code\":\"api-retired\"}",
         "500|{'code':13}"
       })
   void responseOfAnIntermediarySendsTheClientToTheNextEndpoint(int status, String body) {
