@@ -10,6 +10,7 @@ import io.lockstep.etcd.proto.MemberPromoteResponse;
 import io.lockstep.etcd.proto.MemberRemoveRequest;
 import io.lockstep.etcd.proto.MemberRemoveResponse;
 import io.lockstep.etcd.proto.MemberUpdateRequest;
+import io.lockstep.http.cluster.PlainPorts;
 import io.lockstep.raft.ChangeOutcome;
 import io.lockstep.raft.ChangeRefusal;
 import io.lockstep.raft.MemberInfo;
@@ -17,6 +18,7 @@ import io.lockstep.raft.Membership;
 import io.lockstep.raft.MembershipChange;
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.Coordinator;
+import io.lockstep.service.MemberReports;
 import io.lockstep.service.RequestRefusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +76,10 @@ final class ClusterCalls {
       String announced = call.coordinator().view().members().address(id);
       String configured = contact == null ? "" : contact.client();
       String clientUrl = announced != null ? announced : configured;
+      if (call.isAtPlainPort()) {
+        // Clients such as Patroni replace their endpoints with this list.
+        clientUrl = PlainPorts.urlOf(call.coordinator(), id, clientUrl);
+      }
       if (!clientUrl.isEmpty()) {
         member.addClientURLs(clientUrl);
       }
@@ -82,12 +88,11 @@ final class ClusterCalls {
     return members;
   }
 
-  /**
-   * Returns the URL of a member's peer port. A node uses TLS on both of its ports or on neither, so
-   * the URL has the scheme of this request.
-   */
+  /** Returns the URL of a member's peer port. Either all members use TLS, or none does. */
   private static String peerUrl(EtcdCall call, MemberInfo contact) {
-    return (call.isSecure() ? "https://" : "http://") + contact.peer();
+    MemberReports.Known own = call.coordinator().reports().of(call.coordinator().self());
+    boolean hasTls = call.isSecure() || own != null && own.report().certificate() != null;
+    return (hasTls ? "https://" : "http://") + contact.peer();
   }
 
   private static @Nullable MemberInfo contact(EtcdCall call, Membership membership, NodeId id) {

@@ -142,6 +142,10 @@ public final class EtcdCall {
     return exchange.isSecure();
   }
 
+  boolean isAtPlainPort() {
+    return exchange.serverContext().isPlainPort();
+  }
+
   /** The time at which the current request times out. */
   long deadlineNanos() {
     return exchange.deadlineNanos(0);

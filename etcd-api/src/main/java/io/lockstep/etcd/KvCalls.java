@@ -111,6 +111,8 @@ final class KvCalls {
 
   /** Makes the revisions before the requested one unreadable. */
   static void compact(EtcdCall call, CompactionRequest request) {
+    call.access().treatAsRoutine(); // Kubernetes compacts every five minutes.
+
     long revision = request.getRevision();
     call.read(
         Need.on(ObjectKind.CLUSTER, Verb.ADMIN),

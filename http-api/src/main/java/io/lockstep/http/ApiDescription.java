@@ -29,6 +29,7 @@ public final class ApiDescription {
           "elections",
           "gates",
           "shards",
+          "tree-nodes",
           "tree",
           "tree-import",
           "sequences",

@@ -62,7 +62,9 @@ import io.lockstep.http.tree.HoldersResource;
 import io.lockstep.http.tree.ImportResource;
 import io.lockstep.http.tree.SessionsResource;
 import io.lockstep.http.tree.SizesResource;
+import io.lockstep.http.tree.SubtreesResource;
 import io.lockstep.http.tree.ZnodeChangesResource;
+import io.lockstep.http.tree.ZnodeRestoreResource;
 import io.lockstep.http.tree.ZnodeRevertResource;
 import io.lockstep.http.tree.ZnodesResource;
 import io.lockstep.http.users.AccessChanges;
@@ -98,6 +100,9 @@ public final class HttpService {
 
   /** How long a stop waits until the clients of HTTP/2 have read its first GOAWAY. */
   public static final long ANNOUNCE_MILLIS_MAX = 1_000;
+
+  /** Vert.x gives one free port to all servers with this number. */
+  private static final int FREE_PLAIN_PORT_ID = 4;
 
   private static final int RADIX = 36;
   private static final int ADMIN_CONNECTIONS_MAX = 100;
@@ -159,7 +164,7 @@ public final class HttpService {
             options.clientTls(vertx),
             accessControl,
             access.audit(),
-            false);
+            ServerContext.Port.CLIENT);
     this.backups = new Backups(vertx, coordinator, directory);
     this.protocol = protocol;
     this.protocolRoutes = protocol.routes(vertx, coordinator, directory, backups);
@@ -218,6 +223,29 @@ public final class HttpService {
   }
 
   /**
+   * Serves the same API without TLS on a further port, after {@link #start}. Completes with the
+   * port.
+   *
+   * @param port 0 for any free one
+   */
+  public Future<Integer> openPlainPort(String host, int port) {
+    ServerContext context = parts.at(ServerContext.Port.PLAIN);
+    SocketAddress address =
+        port == 0
+            ? SocketAddress.sharedRandomPort(FREE_PLAIN_PORT_ID, host)
+            : SocketAddress.inetSocketAddress(port, host);
+    return vertx
+        .deployVerticle(
+            () -> newVerticle(options, context, limits, address),
+            new DeploymentOptions().setInstances(options.loops()))
+        .map(
+            id -> {
+              deployments.add(id);
+              return verticles.getLast().actualPort();
+            });
+  }
+
+  /**
    * Serves the same API at a Unix socket, which only the user of this process can open. Requests
    * there need no certificate. Fails if the socket cannot be created.
    */
@@ -231,7 +259,11 @@ public final class HttpService {
         .compose(
             prepared ->
                 vertx.deployVerticle(
-                    newVerticle(local, parts.atAdminSocket(), ownLimit, socket.address())))
+                    newVerticle(
+                        local,
+                        parts.at(ServerContext.Port.ADMIN_SOCKET),
+                        ownLimit,
+                        socket.address())))
         .compose(
             id -> {
               deployments.add(id);
@@ -377,11 +409,18 @@ public final class HttpService {
         .exact(ChangesResource.PATH, new ChangesResource(reads));
   }
 
-  private static void addTreeRoutes(Router router, Mutations mutations, Reads reads) {
+  private void addTreeRoutes(Router router, Mutations mutations, Reads reads) {
     router
-        .prefix(ZnodesResource.PREFIX, new ZnodesResource(reads))
-        .exact(ImportResource.IMPORT, new ImportResource(ImportResource.IMPORT, mutations, reads))
-        .exact(ImportResource.COMPARE, new ImportResource(ImportResource.COMPARE, mutations, reads))
+        .prefix(ZnodesResource.PREFIX, new ZnodesResource(coordinator, mutations, reads))
+        .prefix(SubtreesResource.PREFIX, new SubtreesResource(mutations, reads))
+        .prefix(
+            ZnodeRestoreResource.PREFIX, new ZnodeRestoreResource(coordinator, mutations, reads))
+        .exact(
+            ImportResource.IMPORT,
+            new ImportResource(ImportResource.IMPORT, coordinator, mutations, reads))
+        .exact(
+            ImportResource.COMPARE,
+            new ImportResource(ImportResource.COMPARE, coordinator, mutations, reads))
         .prefix(SizesResource.PREFIX, new SizesResource(reads))
         .prefix(HoldersResource.PREFIX, new HoldersResource(reads))
         .prefix(ZnodeChangesResource.PREFIX, new ZnodeChangesResource(reads))

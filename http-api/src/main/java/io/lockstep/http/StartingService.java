@@ -70,7 +70,7 @@ public final class StartingService {
             options.clientTls(vertx),
             null,
             null,
-            false);
+            ServerContext.Port.CLIENT);
     ClientLimits limits =
         ClientLimits.of(
             options.sizes().connectionsMax(), options.sizes().connectionsPerAddressMax());

@@ -220,6 +220,11 @@ public final class Coordinator {
     return parts.raft().status();
   }
 
+  /** The optional ports of this node. */
+  public ClientPorts ports() {
+    return parts.host().ports();
+  }
+
   public NodeId self() {
     return parts.self();
   }

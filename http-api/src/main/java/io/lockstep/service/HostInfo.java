@@ -20,7 +20,9 @@ public record HostInfo(
     String commit,
     LongSupplier diskFreeBytes,
     Supplier<@Nullable TlsIdentity> tls,
-    String zone) {
+    String zone,
+    ClientPorts ports) {
   /** An instance with no version, unknown disk space, no TLS and no zone. */
-  public static final HostInfo NONE = new HostInfo("", "", () -> -1, () -> null, "");
+  public static final HostInfo NONE =
+      new HostInfo("", "", () -> -1, () -> null, "", ClientPorts.NONE);
 }

@@ -51,7 +51,8 @@ public record MemberReport(
     String zone,
     String commit,
     List<PredecessorMember> predecessorMembers,
-    Bottlenecks bottlenecks) {
+    Bottlenecks bottlenecks,
+    ClientPorts ports) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -137,7 +138,8 @@ public record MemberReport(
         host.zone(),
         host.commit(),
         parts.transport().predecessorMembers(),
-        Bottlenecks.of(parts, status.membership().members()));
+        Bottlenecks.of(parts, status.membership().members()),
+        host.ports());
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -175,6 +177,7 @@ public record MemberReport(
       out.text(member.host()).text(node == null ? "" : node.text()).text(member.cluster());
     }
     bottlenecks.write(out);
+    ports.write(out);
     return out.toBytes();
   }
 
@@ -195,7 +198,8 @@ public record MemberReport(
         in.remaining() > 0 ? in.text() : "",
         in.remaining() > 0 ? in.text() : "",
         in.remaining() > 0 ? predecessorMembers(in) : List.of(),
-        in.remaining() > 0 ? Bottlenecks.read(in) : Bottlenecks.NONE);
+        in.remaining() > 0 ? Bottlenecks.read(in) : Bottlenecks.NONE,
+        in.remaining() > 0 ? ClientPorts.read(in) : ClientPorts.NONE);
   }
 
   private static List<PredecessorMember> predecessorMembers(ByteReader in) {

@@ -2,6 +2,7 @@ package io.lockstep.service;
 
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
@@ -16,6 +17,7 @@ import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.DrainWorkers;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
@@ -78,6 +80,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProposalRouter {
   private final RaftHandle<AppliedResult> raft;
+  private final CoordinatorParts parts;
   private final LevelGate gate;
   private final Admission admission;
   private final Sweeper sweeper;
@@ -95,6 +98,7 @@ final class ProposalRouter {
       IdAllocator ids,
       HandOverCoalescer handOvers,
       PendingForwards forwards) {
+    this.parts = parts;
     raft = parts.raft();
     this.gate = new LevelGate(parts);
     this.admission = admission;
@@ -118,7 +122,7 @@ final class ProposalRouter {
   /**
    * Submits a request, even while this node is shutting down.
    *
-   * @return null if the request was refused at once
+   * @return null if the request was refused at once, or goes in parts
    */
   @Nullable Submission submitAlways(
       Request request, long deadlineNanos, SubmissionCallback callback) {
@@ -129,7 +133,8 @@ final class ProposalRouter {
             : RequestPriority.ACQUIRE;
     Bytes payload = RequestCodec.encode(request);
     if (payload.length() > Entry.PAYLOAD_BYTES_MAX) {
-      callback.answer(new SubmissionResult.NotApplied(RequestRefusal.TOO_LARGE));
+      new SubmissionInParts(parts, this, request.command(), payload, deadlineNanos, callback)
+          .begin();
       return null;
     }
     if (!admission.enter(priority, payload.length())) {
@@ -179,7 +184,7 @@ final class ProposalRouter {
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _, DeleteGroup _ -> null;
       case GiveBackShards _, DrainWorkers _ -> null;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
-      case RemoveSession _, RevertNodes _, ImportNodes _ -> null;
+      case RemoveSession _, RevertNodes _, ImportNodes _, EditNodes _, AddPart _ -> null;
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> null;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> null;
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> null;

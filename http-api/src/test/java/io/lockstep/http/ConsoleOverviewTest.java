@@ -12,6 +12,7 @@ import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
+import io.lockstep.service.ClientPorts;
 import io.lockstep.service.HostInfo;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -98,7 +99,7 @@ class ConsoleOverviewTest extends ConsoleTestBase {
   void overviewWarnsOfCertificateDiskAndQuota() throws IOException {
     CertificateAuthority brief = TestCertificates.PROD.authority().validFor(Duration.ofHours(84));
     TlsIdentity tls = TestCertificates.load(brief.node("n1", "localhost"));
-    HostInfo host = new HostInfo("1.2.3", "", () -> 5 << 20, () -> tls, "eu-1");
+    HostInfo host = new HostInfo("1.2.3", "", () -> 5 << 20, () -> tls, "eu-1", ClientPorts.NONE);
     try (HttpTestNode own = HttpTestNode.lone(OPTIONS, Vertx.vertx(), host)) {
       use(own);
       post("/v1/cluster:configure", "{'leader_zone':'eu-1'}");

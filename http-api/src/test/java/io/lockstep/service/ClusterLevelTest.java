@@ -92,6 +92,7 @@ class ClusterLevelTest {
         "",
         "",
         List.of(),
-        Bottlenecks.NONE);
+        Bottlenecks.NONE,
+        ClientPorts.NONE);
   }
 }

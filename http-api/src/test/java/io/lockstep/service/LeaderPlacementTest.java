@@ -49,7 +49,8 @@ class LeaderPlacementTest {
             zone,
             "",
             List.of(),
-            Bottlenecks.NONE),
+            Bottlenecks.NONE,
+            ClientPorts.NONE),
         age,
         0);
   }

@@ -74,7 +74,8 @@ class MemberReportsTest {
         "",
         commit,
         List.of(replaced),
-        Bottlenecks.NONE);
+        Bottlenecks.NONE,
+        ClientPorts.NONE);
   }
 
   private void arrive(MemberReport report) {

@@ -22,6 +22,7 @@ import io.lockstep.raft.spi.ChunkSource;
 import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
 import io.lockstep.raft.spi.StateSnapshot;
+import io.lockstep.service.ClientPorts;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.CoordinatorOptions;
 import io.lockstep.service.CoordinatorParts;
@@ -64,7 +65,7 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
       RunSettings settings,
       Witness witness,
       String zone) {
-    host = new HostInfo("", "", () -> -1, () -> null, zone);
+    host = new HostInfo("", "", () -> -1, () -> null, zone, ClientPorts.NONE);
     long seed = settings.seed();
     this.bug = bug;
     rules = SystemBug.rules(bug);

@@ -107,12 +107,12 @@ class ContractTreeImportTest {
   void invalidNodesAreRefused() {
     TestSession.open(cluster).apply(newNode("/e", TreeStep.Create.EPHEMERAL));
     long future = cluster.revision() + 1;
-    Bytes large = Bytes.wrap(new byte[TreeLimits.DATA_BYTES_MAX + 1]);
+    Bytes large = Bytes.wrap(new byte[TreeLimits.LARGE_DATA_BYTES_MAX + 1]);
 
     for (String path : List.of("", "a", "/a/", "/a\0", "/zookeeper", "/zookeeper/quota/a")) {
       assertEquals(ImportState.BAD_PATH, refusal(node(path, 0)), path);
     }
-    for (String scheme : List.of("sasl", "auth", "ip")) {
+    for (String scheme : List.of("plugin", "auth", "ip")) {
       List<AclEntry> acl = List.of(new AclEntry(1, new Identity(scheme, "ann")));
       assertEquals(ImportState.BAD_ACL, refusal(node("/a", null, acl, 0)), scheme);
     }

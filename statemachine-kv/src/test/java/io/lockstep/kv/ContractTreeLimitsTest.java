@@ -66,7 +66,7 @@ class ContractTreeLimitsTest {
         TreeError.BAD_ARGUMENTS, client.error(newNode(longest, Create.PERSISTENT_SEQUENTIAL)));
     assertEquals(TreeError.BAD_ARGUMENTS, client.error(newNode("/" + "\u00e9".repeat(8_192))));
     assertEquals(
-        TreeError.BAD_ARGUMENTS, client.error(setData("/", TreeLimits.DATA_BYTES_MAX + 1)));
+        TreeError.BAD_ARGUMENTS, client.error(setData("/", TreeLimits.LARGE_DATA_BYTES_MAX + 1)));
     assertEquals(TreeError.INVALID_ACL, client.error(newNode("/a", acl)));
     assertEquals(
         TreeError.BAD_ARGUMENTS, client.error(times(TreeLimits.STEPS_MAX + 1, setData("/", 0))));

@@ -223,7 +223,8 @@ class ContractTreeTest {
             "x509 CN=\"a",
             "x509 X=a",
             "world me",
-            "sasl ann",
+            "sasl ann@a@b",
+            "plugin ann",
             "super a")) {
       String[] parts = text.split(" ", 2);
       AclEntry entry = new AclEntry(AclEntry.ALL, new Identity(parts[0], parts[1]));

@@ -7,6 +7,7 @@ import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Failure;
@@ -172,6 +173,7 @@ final class RandomRun {
     boolean hasNodes =
         request.command() instanceof Command.WriteTree
             || request.command() instanceof RevertNodes
+            || request.command() instanceof EditNodes
             || request.command() instanceof Command.ImportNodes;
     if (kind == 1 && !hasNodes) {
       // Keep the first byte (the format), because a replica stops at an unknown format.

@@ -90,7 +90,14 @@ class RandomRunTest {
       List<String> names =
           new ArrayList<>(
               List.of(
-                  "Applied", "Removed", "Imported", "ImportRefused", "MOVED", "WRONG_PASSWORD"));
+                  "Applied",
+                  "Removed",
+                  "Imported",
+                  "ImportRefused",
+                  "Edited",
+                  "EditRefused",
+                  "MOVED",
+                  "WRONG_PASSWORD"));
       Arrays.stream(TreeError.values()).forEach(error -> names.add(error.name()));
       for (String name : names) {
         assertTrue(
@@ -139,7 +146,8 @@ class RandomRunTest {
       }
       if (subtype == Result.OfTree.class
           || subtype == Failure.SessionRefused.class
-          || subtype == Failure.ImportRefused.class) {
+          || subtype == Failure.ImportRefused.class
+          || subtype == Failure.EditRefused.class) {
         continue; // Only the runs with the tree have them.
       }
       if (subtype == Failure.TooManyGroups.class || subtype == Failure.TooManyWorkers.class) {

@@ -3,9 +3,11 @@ package io.lockstep.zookeeper;
 import io.lockstep.http.connection.ConnectionLimit;
 import io.lockstep.http.dispatch.Handshakes;
 import io.lockstep.http.server.HttpLoop;
+import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.http.tls.ClientPortTls;
 import io.lockstep.raft.peer.TcpKeepAlive;
 import io.lockstep.raft.vertx.VertxInternals;
+import io.lockstep.zookeeper.access.PortRules;
 import io.lockstep.zookeeper.session.LoopSessions;
 import io.lockstep.zookeeper.session.Peer;
 import io.lockstep.zookeeper.session.SessionParts;
@@ -96,7 +98,7 @@ final class PortListener {
           wire,
           peer,
           "this port speaks TLS. Set zookeeper.client.secure=true, or the same option of"
-              + " your client");
+              + " your client, or open a port with --zookeeper-plain");
       return;
     }
     SSLSession session = handler.engine().getSession();
@@ -107,7 +109,9 @@ final class PortListener {
             peer.host(),
             peer.port(),
             peer.localPort(),
-            portTls.identify(session),
+            parts.access().rules().clientAuth() == PortRules.ClientAuth.NONE
+                ? new ClientIdentity.Anonymous()
+                : portTls.identify(session),
             subjectOf(session)));
   }
 

@@ -3,8 +3,11 @@ package io.lockstep.zookeeper;
 import io.lockstep.http.HttpService;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.ServerContext;
+import io.lockstep.http.tls.ClientPortTls;
 import io.lockstep.service.Coordinator;
 import io.lockstep.zookeeper.access.PortAccess;
+import io.lockstep.zookeeper.access.PortRules;
+import io.lockstep.zookeeper.session.ProcessFigures;
 import io.lockstep.zookeeper.session.ProtocolStats;
 import io.lockstep.zookeeper.session.SessionParts;
 import io.lockstep.zookeeper.session.SessionRules;
@@ -12,11 +15,14 @@ import io.lockstep.zookeeper.session.SessionTimeouts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.net.SocketAddress;
+import java.io.File;
+import java.net.URISyntaxException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * ZooKeeper's port of one node. It shares the event loops, the limits and the certificates of the
- * HTTP API, and stops with it. Methods may be called from any thread.
+ * ZooKeeper's ports of one node. They share the event loops, the limits and the certificates of the
+ * HTTP API, and stop with it. Methods may be called from any thread.
  */
 public final class ZooKeeperService {
   /** Vert.x gives one free port to all servers with this number. The HTTP API has the number 1. */
@@ -26,17 +32,19 @@ public final class ZooKeeperService {
   private final SessionParts parts;
 
   /** Creates the service. It serves nothing before {@link #start}. */
-  public ZooKeeperService(HttpService http, Coordinator coordinator, SessionTimeouts timeouts) {
+  public ZooKeeperService(
+      HttpService http, Coordinator coordinator, SessionTimeouts timeouts, PortRules rules) {
     ServerContext context = http.context();
     this.http = http;
     this.parts =
         new SessionParts(
             coordinator,
-            new PortAccess(coordinator, context.requireAccess(), context.audit()),
+            new PortAccess(coordinator, context.requireAccess(), context.audit(), rules),
             timeouts,
             context.requestMemory(),
             context.unsent(),
             new ProtocolStats(),
+            new ProcessFigures(coordinator.clock(), timeOfJar()),
             SessionRules.CORRECT);
   }
 
@@ -47,11 +55,21 @@ public final class ZooKeeperService {
    * @param port 0 for any free one
    */
   public Future<Integer> start(String host, int port) {
+    return open(host, port, FREE_PORT_ID, http.context().tls());
+  }
+
+  /** As {@link #start}, for a port without TLS, whatever the HTTP API uses. */
+  public Future<Integer> startPlain(String host, int port) {
+    return open(host, port, FREE_PORT_ID + 1, null);
+  }
+
+  private Future<Integer> open(String host, int port, int freePortId, @Nullable ClientPortTls tls) {
     SocketAddress address =
         port == 0
-            ? SocketAddress.sharedRandomPort(FREE_PORT_ID, host)
+            ? SocketAddress.sharedRandomPort(freePortId, host)
             : SocketAddress.inetSocketAddress(port, host);
-    List<Future<Integer>> ports = http.loops().stream().map(loop -> listen(loop, address)).toList();
+    List<Future<Integer>> ports =
+        http.loops().stream().map(loop -> listen(loop, address, tls)).toList();
     return Future.all(ports).map(_ -> ports.getFirst().result());
   }
 
@@ -59,14 +77,25 @@ public final class ZooKeeperService {
     return parts.stats();
   }
 
-  private Future<Integer> listen(HttpLoop loop, SocketAddress address) {
+  private Future<Integer> listen(
+      HttpLoop loop, SocketAddress address, @Nullable ClientPortTls tls) {
     Promise<Integer> listening = Promise.promise();
     loop.context()
         .runOnContext(
             _ ->
-                new PortListener(loop, parts, http.connectionLimit(), http.context().tls())
+                new PortListener(loop, parts, http.connectionLimit(), tls)
                     .listen(address)
                     .onComplete(listening));
     return listening.future();
+  }
+
+  private static long timeOfJar() {
+    try {
+      return new File(
+              ZooKeeperService.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+          .lastModified();
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException("the class path has only files", e);
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.watch.EventLog;
+import io.lockstep.zookeeper.access.PortRules;
 import io.lockstep.zookeeper.session.SessionTimeouts;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class OperatorActionsTest {
   private final HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
   private final int port =
-      new ZooKeeperService(node.http, node.coordinator, SessionTimeouts.DEFAULT)
+      new ZooKeeperService(node.http, node.coordinator, SessionTimeouts.DEFAULT, PortRules.DEFAULT)
           .start("127.0.0.1", 0)
           .toCompletionStage()
           .toCompletableFuture()

@@ -22,6 +22,7 @@ import io.lockstep.kv.command.Permission;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.raft.tls.TlsSource;
+import io.lockstep.zookeeper.access.PortRules;
 import io.lockstep.zookeeper.session.SessionTimeouts;
 import io.lockstep.zookeeper.wire.OpCode;
 import io.vertx.core.Vertx;
@@ -87,7 +88,8 @@ class ZooKeeperServiceTest {
   }
 
   private static int serve(HttpTestNode node, int port) {
-    return new ZooKeeperService(node.http, node.coordinator, SessionTimeouts.DEFAULT)
+    return new ZooKeeperService(
+            node.http, node.coordinator, SessionTimeouts.DEFAULT, PortRules.DEFAULT)
         .start(HOST, port)
         .toCompletionStage()
         .toCompletableFuture()

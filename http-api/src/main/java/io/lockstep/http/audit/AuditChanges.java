@@ -7,6 +7,7 @@ import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
@@ -21,6 +22,7 @@ import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.DrainWorkers;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
@@ -111,7 +113,8 @@ public final class AuditChanges {
       case ImportNodes nodes -> change("import_nodes", "nodes", nodes.batch().nodes().size());
       case RevertNodes(RestoreBatch revert) ->
           change("revert_nodes", "nodes", revert.nodes().size());
-      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> null;
+      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _, AddPart _ -> null;
+      case EditNodes edit -> change("edit_nodes", "path", edit.path());
       case ClaimBackup _, ReportBackup _ -> null;
       case Put _, Delete _, DeletePrefix _, Add _, Txn _ -> null;
       case LeaseGrant _, NamedLeaseGrant _, Renew _, LeaseRevoke _ -> null;

@@ -1,16 +1,34 @@
 package io.lockstep.http.auth;
 
 import io.lockstep.raft.bytes.Bytes;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An attempt to log in with a password.
  *
  * @param hash the stored hash; empty if the user does not exist or has no password
  * @param callback receives the verdict once, on any thread
+ * @param proof replaces the check of the password, and may block; null for a password
  */
 public record Login(
-    Origin origin, Bytes hash, String password, long deadlineNanos, Consumer<Verdict> callback) {
+    Origin origin,
+    Bytes hash,
+    String password,
+    long deadlineNanos,
+    Consumer<Verdict> callback,
+    @Nullable BooleanSupplier proof) {
+  public Login(
+      Origin origin, Bytes hash, String password, long deadlineNanos, Consumer<Verdict> callback) {
+    this(origin, hash, password, deadlineNanos, callback, null);
+  }
+
+  /** An attempt of another mechanism, such as SASL. The same limits apply to it. */
+  public static Login withProof(
+      Origin origin, BooleanSupplier proof, long deadlineNanos, Consumer<Verdict> callback) {
+    return new Login(origin, Bytes.EMPTY, "", deadlineNanos, callback, proof);
+  }
 
   /** The user name that a client sends, and the client's address. */
   public record Origin(String user, String address) {}

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides when the password of each login is checked. Owned by one thread, see {@link Threads}.
@@ -75,7 +76,7 @@ public final class LoginQueue {
   public void submit(Login login) {
     threads.onOwner(
         () -> {
-          if (login.hash().isEmpty()) {
+          if (login.hash().isEmpty() && login.proof() == null) {
             refuseUnknownUser(login);
           } else {
             add(login);
@@ -127,7 +128,7 @@ public final class LoginQueue {
   /** Answers the logins of an origin until one of them needs a hashing thread. */
   private void advance(Origin origin, Waiting queue) {
     for (Login login = queue.logins.peek(); login != null; login = queue.logins.peek()) {
-      boolean isKnown = knownOrigins.contains(origin);
+      boolean isKnown = login.proof() == null && knownOrigins.contains(origin);
       if (!failures.allows(origin, threads.nanoTime())) {
         answerFirst(queue, Verdict.TOO_MANY);
       } else if (isLate(login)) {
@@ -154,8 +155,12 @@ public final class LoginQueue {
     Verdict verdict = Verdict.TIMED_OUT;
     try {
       if (missedCache || !isLate(login)) {
-        verdict =
-            passwords.matches(login.hash(), login.password()) ? Verdict.CORRECT : Verdict.WRONG;
+        BooleanSupplier proof = login.proof();
+        boolean isCorrect =
+            proof == null
+                ? passwords.matches(login.hash(), login.password())
+                : proof.getAsBoolean();
+        verdict = isCorrect ? Verdict.CORRECT : Verdict.WRONG;
       }
     } finally {
       Verdict result = verdict;
@@ -167,7 +172,7 @@ public final class LoginQueue {
   private void hashed(Origin origin, Waiting queue, Verdict verdict, long nanos) {
     if (verdict == Verdict.WRONG) {
       failures.add(origin, threads.nanoTime());
-      hashNanos = nanos;
+      hashNanos = queue.logins.element().proof() == null ? nanos : hashNanos;
     } else if (verdict == Verdict.CORRECT) {
       knownOrigins.addLast(origin);
       if (knownOrigins.size() > KNOWN_ORIGINS_MAX) {

@@ -217,6 +217,7 @@ public final class ClusterResource implements Resource {
     MemberReports.Known report = coordinator.reports().of(member);
     if (report != null) {
       ReportFields.write(json, report, verbose);
+      PlainPorts.write(json, report.report().ports(), coordinator.view());
     }
   }
 
@@ -226,6 +227,8 @@ public final class ClusterResource implements Resource {
     json.name("state")
         .begin()
         .field("keys", metrics.keys())
+        .field("tree_nodes", view.tree().ownNodes())
+        .field("tree_sessions", view.tree().sessions().size())
         .field("leases", metrics.leases())
         .field("locks_held", metrics.locksHeld())
         .field("lock_waiters", metrics.waiters())

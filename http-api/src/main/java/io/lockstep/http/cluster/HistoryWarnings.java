@@ -61,6 +61,15 @@ final class HistoryWarnings {
             .limit(WRITERS_MAX)
             .toList();
     String remedies = "Raise quota_bytes, lower history_age_max, or set a budget: ";
+    int ofTree = HistoryWriters.percentOfTree(view);
+    if (ofTree > (writers.isEmpty() ? 0 : writers.getFirst().percent())) {
+      // A prefix covers only keys, so the budget must be that of a user.
+      return "Changes of ZooKeeper's tree take "
+          + ofTree
+          + " %, and 'lockstep tree history' names their users. "
+          + remedies
+          + command(view, "--user=USER");
+    }
     if (writers.isEmpty()) {
       return remedies + command(view, "--prefix=PREFIX");
     }

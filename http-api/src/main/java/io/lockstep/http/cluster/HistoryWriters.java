@@ -32,7 +32,7 @@ final class HistoryWriters {
     EventLog log = view.events();
     SortedMap<QuotaSubject, Integer> counts = new TreeMap<>();
     for (int i = 0; i < SAMPLES; i++) {
-      Revision revision = atWeight(log, log.weightBytes() * (2 * i + 1) / (2 * SAMPLES));
+      Revision revision = sample(log, i);
       List<Event> events = revision.events();
       if (!events.isEmpty()
           && events.get((int) ((long) events.size() * i / SAMPLES)) instanceof Event.OfKey change) {
@@ -48,6 +48,20 @@ final class HistoryWriters {
         .filter(writer -> writer.percent() >= PERCENT_MIN && isPlainText(writer.subject().name()))
         .sorted(Comparator.comparingInt(Writer::percent).reversed())
         .toList();
+  }
+
+  /** The percentage of the history that changes of ZooKeeper's tree take. */
+  static int percentOfTree(KvView view) {
+    int count = 0;
+    for (int i = 0; i < SAMPLES; i++) {
+      List<Event> events = sample(view.events(), i).events();
+      count += !events.isEmpty() && events.getFirst() instanceof Event.OfNode ? 1 : 0;
+    }
+    return count * 100 / SAMPLES;
+  }
+
+  private static Revision sample(EventLog log, int i) {
+    return atWeight(log, log.weightBytes() * (2 * i + 1) / (2 * SAMPLES));
   }
 
   /** The revision that has the byte at this distance from the end of the history. */

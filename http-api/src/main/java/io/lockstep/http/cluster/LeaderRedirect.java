@@ -96,7 +96,7 @@ public final class LeaderRedirect {
     Target target = exchange.target().without(REDIRECT);
     // All attempts with an idempotency key must have the same query, so remove the parameter.
     exchange.retarget(target);
-    String leader = requested && !local ? leaderUrl() : "";
+    String leader = requested && !local ? leaderUrl(exchange) : "";
     // The resource refuses such a body at once. A redirect would wait for it.
     boolean unexpectedBody =
         exchange.hasBody() && (exchange.isRead() || exchange.method().equals("DELETE"));
@@ -114,7 +114,7 @@ public final class LeaderRedirect {
   }
 
   /** The URL of the leader for clients; empty if this node leads, or if the URL is unknown. */
-  private String leaderUrl() {
+  private String leaderUrl(Exchange exchange) {
     RaftStatus status = coordinator.status();
     NodeId leader = status.leader();
     if (leader == null || leader.equals(coordinator.self())) {
@@ -122,6 +122,9 @@ public final class LeaderRedirect {
     }
     String url =
         MemberFields.clientOf(directory, status.membership(), coordinator.view().members(), leader);
+    if (exchange.serverContext().isPlainPort()) {
+      url = PlainPorts.urlOf(coordinator, leader, url);
+    }
     return URL.matcher(url).matches() ? url : "";
   }
 }

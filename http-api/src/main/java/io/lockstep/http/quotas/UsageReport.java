@@ -64,6 +64,8 @@ final class UsageReport {
     json.begin();
     if (mayOnCluster(Verb.READ)) {
       json.field("quota_bytes", view.limits().quotaBytes()).field("used_bytes", view.usedBytes());
+      json.field("tree_nodes", view.tree().ownNodes())
+          .field("tree_bytes", view.tree().weightBytes());
     }
     if (isVisible(Quota.none(QuotaSubject.prefix(parent)))) {
       writeUsed(QuotaSubject.prefix(parent));

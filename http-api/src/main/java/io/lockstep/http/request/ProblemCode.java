@@ -192,6 +192,13 @@ public enum ProblemCode {
       409,
       "Not caught up",
       "The learner has not replicated the leader's log yet, so it cannot become a voter."),
+  NODE_EXISTS(409, "Node exists", "ZooKeeper's tree already has a node with this path."),
+  NODE_CHANGED(409, "Node changed", "The node has another version, or is newer than the preview."),
+  NODE_NOT_EMPTY(409, "Node not empty", "The node has children. Delete the subtree instead."),
+  NODE_EPHEMERAL(
+      409,
+      "Ephemeral node",
+      "Only its session can change an ephemeral node, and it takes no children."),
   IMPORT_REFUSED(
       409,
       "Import refused",

@@ -3,6 +3,7 @@ package io.lockstep.http.request;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.KeyMeta;
+import io.lockstep.kv.command.TreeError;
 import io.lockstep.raft.Entry;
 import io.lockstep.service.RequestRefusal;
 import java.util.concurrent.ThreadLocalRandom;
@@ -126,6 +127,7 @@ public final class Problems {
           Problem.of(ProblemCode.KEY_NOT_FOUND, "the key does not exist");
       case Failure.NoLeaseToKeep none -> noLeaseToKeep();
       case Failure.ConditionFailed failed -> ofCondition(failed, condition);
+      case Failure.EditRefused(TreeError error) -> TreeProblems.of(error);
       case Failure.ImportRefused refused -> ImportProblems.of(refused);
       case Failure.SessionRefused _ ->
           Problem.of(ProblemCode.SESSION_NOT_FOUND, "the session has ended, or has never existed");

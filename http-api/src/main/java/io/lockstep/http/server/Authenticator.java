@@ -101,6 +101,10 @@ public final class Authenticator {
       loop.log().client(exchange.address(), "was refused: " + reason, loop.sweptNanos());
       return reason;
     }
+    if (!caller.isAuthenticated() && exchange.serverContext().isPlainPort()) {
+      return "at the plain port, this request needs a user: send 'Authorization: Bearer TOKEN',"
+          + " or use the client port";
+    }
     return caller.isAuthenticated()
         ? "there is no user '" + caller.principal().user() + "': ask an administrator to create it"
         : "this request needs a user: send 'Authorization: Bearer TOKEN' or a client certificate";

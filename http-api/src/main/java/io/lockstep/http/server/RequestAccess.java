@@ -18,6 +18,8 @@ import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -41,6 +43,7 @@ public final class RequestAccess {
   private final RequestIdentity client;
   private final List<AccessCheck> checks = new ArrayList<>(1);
   private boolean allowed;
+  private boolean isRoutine;
 
   RequestAccess(Exchange exchange, RequestIdentity client) {
     this.exchange = exchange;
@@ -105,6 +108,11 @@ public final class RequestAccess {
    */
   public @Nullable Authorization reader(KvView view) {
     return control().permissions().reader(client, view);
+  }
+
+  /** Declares that ordinary clients make this request, so the plain port follows the mode. */
+  public void treatAsRoutine() {
+    isRoutine = true;
   }
 
   /** Records that every client may make this request. */
@@ -204,11 +212,37 @@ public final class RequestAccess {
 
   /** See {@link Permissions#missing}. */
   @Nullable Need missing(KvView view, AccessCheck check) {
+    Need guarded = guardedAtPlainPort(check);
+    if (guarded != null) {
+      return client.get().isAuthenticated() ? check.missing(client.permissions(view)) : guarded;
+    }
     return control().permissions().missing(client, view, check);
   }
 
+  /** The permission for which the plain port demands a token in every mode; null for none. */
+  private @Nullable Need guardedAtPlainPort(AccessCheck check) {
+    if (!exchange.serverContext().isPlainPort() || isRoutine) {
+      return null;
+    }
+    List<Need> guarded = new ArrayList<>(0);
+    check.forEachNeed(
+        need -> {
+          if (administers(need)) {
+            guarded.add(need);
+          }
+        });
+    return guarded.isEmpty() ? null : guarded.getFirst();
+  }
+
+  private static boolean administers(Need need) {
+    return need instanceof Need.OnRange(ObjectKind on, Verb verb, _)
+        && (on == ObjectKind.USER
+            || on == ObjectKind.BACKUP
+            || on == ObjectKind.CLUSTER && verb != Verb.READ);
+  }
+
   private boolean isAllowed(KvView view, AccessCheck check, @Nullable Need missing) {
-    return !control().permissions().isEnforced(view, check)
+    return !control().permissions().isEnforced(view, check) && guardedAtPlainPort(check) == null
         || missing == null && client.isKnown(view);
   }
 

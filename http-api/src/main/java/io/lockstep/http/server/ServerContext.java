@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls null if the port uses plain HTTP
  * @param access null while the node is starting and serves no data yet
  * @param audit null if there is no audit log
- * @param forAdministrator whether all clients of the port are administrators
+ * @param port the port that this server listens on
  */
 public record ServerContext(
     NodeInfo nodeInfo,
@@ -34,10 +34,18 @@ public record ServerContext(
     @Nullable ClientPortTls tls,
     @Nullable AccessControl access,
     @Nullable AuditLog audit,
-    boolean forAdministrator) {
+    Port port) {
+  /** The kinds of ports. */
+  public enum Port {
+    CLIENT,
+    /** Has no TLS, and needs a token for administration in every mode. */
+    PLAIN,
+    /** Has no TLS, and treats every client as an administrator. */
+    ADMIN_SOCKET
+  }
 
-  /** A copy for the admin socket, which has no TLS and treats every client as an administrator. */
-  public ServerContext atAdminSocket() {
+  /** A copy for a further port, which has no TLS. */
+  public ServerContext at(Port other) {
     return new ServerContext(
         nodeInfo,
         listener,
@@ -49,7 +57,15 @@ public record ServerContext(
         null,
         access,
         audit,
-        true);
+        other);
+  }
+
+  public boolean forAdministrator() {
+    return port == Port.ADMIN_SOCKET;
+  }
+
+  public boolean isPlainPort() {
+    return port == Port.PLAIN;
   }
 
   /** The access control, for code that runs only on a node that serves data. */
@@ -67,6 +83,6 @@ public record ServerContext(
    * neither do the clients of a server without data.
    */
   public RecoveryStatus recovery() {
-    return access == null || forAdministrator ? RecoveryStatus.DONE : access.recovery();
+    return access == null || forAdministrator() ? RecoveryStatus.DONE : access.recovery();
   }
 }

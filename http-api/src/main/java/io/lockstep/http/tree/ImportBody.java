@@ -7,6 +7,7 @@ import io.lockstep.kv.command.ImportBatch;
 import io.lockstep.kv.command.ImportedNode;
 import io.lockstep.kv.tree.Acl;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the nodes of an import. It checks their types, and the state machine their values. */
@@ -23,12 +24,12 @@ final class ImportBody {
   }
 
   private static ImportedNode node(JsonBody json) {
-    List<JsonBody> acl = json.objects("acl", ACL_ENTRIES_MAX);
+
     ImportedNode node =
         new ImportedNode(
             required(json, "path", json.text("path")),
             json.bytes("data", "data_base64"),
-            acl == null ? Acl.OPEN.entries() : acl.stream().map(ImportBody::entry).toList(),
+            Objects.requireNonNullElse(acl(json), Acl.OPEN.entries()),
             json.integer("czxid", 0),
             json.integer("mzxid", 0),
             json.integer("pzxid", 0),
@@ -43,7 +44,13 @@ final class ImportBody {
     return node;
   }
 
-  private static int counter(JsonBody json, String name) {
+  /** The field {@code acl}; null if it is absent. */
+  static @Nullable List<AclEntry> acl(JsonBody json) {
+    List<JsonBody> acl = json.objects("acl", ACL_ENTRIES_MAX);
+    return acl == null ? null : acl.stream().map(ImportBody::entry).toList();
+  }
+
+  static int counter(JsonBody json, String name) {
     return json.numberIn(name, Integer.MIN_VALUE, Integer.MAX_VALUE, 0);
   }
 
@@ -62,7 +69,7 @@ final class ImportBody {
     return new AclEntry(rights, named);
   }
 
-  private static <T> T required(JsonBody json, String name, @Nullable T value) {
+  static <T> T required(JsonBody json, String name, @Nullable T value) {
     if (value == null) {
       throw json.refuse(name, "is missing");
     }

@@ -6,14 +6,19 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.apply.ImportCheck;
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.ImportState;
 import io.lockstep.kv.command.ImportedNode;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.tree.ZnodePaths;
 import io.lockstep.kv.watch.EventLog;
+import io.lockstep.service.ClientPorts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Compares the nodes of one request with one state, in steps, and writes the response. */
 final class ImportComparison {
@@ -22,17 +27,20 @@ final class ImportComparison {
 
   private final TreeReader reader;
   private final KvView view;
+  private final TreeBodies bodies;
   private final List<ImportedNode> nodes;
   private final ImportCheck check;
   private final List<ImportState> states = new ArrayList<>();
+  private final Set<String> users = new TreeSet<>();
   private long bytes;
   private long historyBytes;
 
-  ImportComparison(TreeReader reader, List<ImportedNode> nodes) {
+  ImportComparison(TreeReader reader, TreeBodies bodies, List<ImportedNode> nodes) {
+    this.bodies = bodies;
     this.reader = reader;
     this.view = reader.view;
     this.nodes = nodes;
-    check = new ImportCheck(reader.access, reader.meter);
+    check = new ImportCheck(reader.access, view.level(), reader.meter);
   }
 
   void run() {
@@ -43,12 +51,46 @@ final class ImportComparison {
     if (states.size() == nodes.size()) {
       return false;
     }
-    ImportCheck.Verdict verdict = check.check(view.tree(), nodes.get(states.size()));
+    ImportedNode node = nodes.get(states.size());
+    node.acl().forEach(entry -> noteUser(entry.identity()));
+    ImportCheck.Verdict verdict =
+        bodies.isTooLarge(node.data())
+            ? new ImportCheck.Verdict(ImportState.TOO_LARGE, null)
+            : check.check(view.tree(), node);
     states.add(verdict.state());
     if (verdict.node() != null) {
       count(verdict.node());
     }
     return true;
+  }
+
+  /** In mode enforce, a digest with the name of a user must have the secret of that user. */
+  private void noteUser(Identity named) {
+    if (named.scheme().equals(Identity.DIGEST) && view.access().mode() == AuthMode.ENFORCE) {
+      reader.meter.search(1);
+      String name = named.id().split(":", 2)[0];
+      if (view.access().user(name) != null) {
+        users.add(name);
+      }
+    }
+  }
+
+  /** Writes the settings that decide whether ZooKeeper's clients work after the import. */
+  private void writeSettings(JsonWriter json) {
+    ClientPorts ports = bodies.coordinator().ports();
+    json.name("settings")
+        .begin()
+        .field("tls_port", !ports.zooKeeperTls().isEmpty())
+        .field("plain_port", !ports.zooKeeperPlain().isEmpty())
+        .field("sasl", ports.servesSasl())
+        .field("sasl_required", ports.requiresSasl())
+        .field("request_bytes_max", bodies.dataBytesMax())
+        .field("timeout_ms_max", ports.timeoutMillisMax())
+        .field("enforced", view.access().mode() == AuthMode.ENFORCE)
+        .end();
+    json.name("digest_users").beginArray();
+    users.forEach(json::value);
+    json.endArray();
   }
 
   private void count(Znode node) {
@@ -74,6 +116,7 @@ final class ImportComparison {
     long history = view.events().weightBytes();
     json.field("state_bytes", view.usedBytes() - history).field("state_history_bytes", history);
     json.field("quota_bytes", view.limits().quotaBytes());
+    writeSettings(json);
     if (reader.access.read(view.tree(), TreeAccess.Action.READ, ZnodePaths.ROOT)
         instanceof Tree.Found(Znode root)) {
       json.field("root_children", root.children().count() - 1L);

@@ -16,7 +16,10 @@ import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.ImportBatch;
+import io.lockstep.kv.command.ImportState;
+import io.lockstep.kv.command.ImportedNode;
 import io.lockstep.kv.command.TreeResult;
+import io.lockstep.service.Coordinator;
 import java.util.List;
 
 /**
@@ -28,11 +31,13 @@ public final class ImportResource implements Resource {
   public static final String COMPARE = "/v1/tree/compare";
 
   private final String path;
+  private final TreeBodies bodies;
   private final Mutations mutations;
   private final Reads reads;
 
   /** Serves {@link #IMPORT} or {@link #COMPARE}. */
-  public ImportResource(String path, Mutations mutations, Reads reads) {
+  public ImportResource(String path, Coordinator coordinator, Mutations mutations, Reads reads) {
+    this.bodies = new TreeBodies(coordinator);
     this.path = path;
     this.mutations = mutations;
     this.reads = reads;
@@ -55,9 +60,9 @@ public final class ImportResource implements Resource {
     AllowedMethods.postOnly(exchange);
     exchange.query().finish();
     List<Identity> identities = TreeCaller.identities(exchange);
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
+    bodies.read(
+        exchange,
+        json -> {
           List<Identity> all = TreeCaller.withUser(exchange, identities);
           ImportNodes command =
               new ImportNodes(new ImportBatch(exchange.address(), all, ImportBody.nodes(json)));
@@ -70,6 +75,13 @@ public final class ImportResource implements Resource {
   }
 
   private void write(Exchange exchange, ImportNodes command, JsonBody body) {
+    List<ImportedNode> nodes = command.batch().nodes();
+    for (int i = 0; i < nodes.size(); i++) {
+      if (bodies.isTooLarge(nodes.get(i).data())) {
+        throw new ProblemException(
+            Problems.of(new Failure.ImportRefused(i, ImportState.TOO_LARGE), null));
+      }
+    }
     mutations.submit(
         exchange,
         command,
@@ -92,7 +104,7 @@ public final class ImportResource implements Resource {
             throw new ProblemException(Problems.of(new Failure.LevelTooLow(check.level()), null));
           }
           exchange.access().require(reader.view, check);
-          new ImportComparison(reader, command.batch().nodes()).run();
+          new ImportComparison(reader, bodies, command.batch().nodes()).run();
         });
   }
 }

@@ -8,6 +8,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.Stat;
+import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.tree.SubtreeSize;
@@ -15,9 +16,10 @@ import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.tree.ZnodeKind;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Writes nodes and sessions as JSON. It writes no digest, and no hash of a password. */
+/** Writes nodes and sessions as JSON. A response gets no digest, and no hash of a password. */
 final class TreeFields {
   /** In the order of the bits of {@link AclEntry#rights}. */
   static final List<String> RIGHTS = List.of("read", "write", "create", "delete", "admin");
@@ -38,13 +40,19 @@ final class TreeFields {
     if (data == null) {
       return json.fieldNull("data");
     }
-    return Utf8.valid(data) ? json.name("data").utf8(data) : json.name("data_base64").base64(data);
+    // As text, large data could take six times its size.
+    boolean isText = data.length() <= TreeLimits.DATA_BYTES_MAX && Utf8.valid(data);
+    return isText ? json.name("data").utf8(data) : json.name("data_base64").base64(data);
   }
 
   static JsonWriter acl(JsonWriter json, Acl acl) {
+    return acl(json, acl, Identity::withoutDigest);
+  }
+
+  static JsonWriter acl(JsonWriter json, Acl acl, UnaryOperator<Identity> shown) {
     json.name("acl").beginArray();
     for (AclEntry entry : acl.entries()) {
-      Identity named = entry.identity().withoutDigest();
+      Identity named = shown.apply(entry.identity());
       json.begin().field("scheme", named.scheme()).field("id", named.id());
       json.name("rights").beginArray();
       for (int bit = 0; bit < RIGHTS.size(); bit++) {
@@ -93,14 +101,16 @@ final class TreeFields {
   /** Writes the fields of a session into an open object. */
   static JsonWriter session(JsonWriter json, KvView view, Session session) {
     Session.Connection connection = session.connection();
-    return json.field("id", TreeTargets.sessionText(session.id()))
+    json.field("id", TreeTargets.sessionText(session.id()))
         .field("address", connection.origin().address())
-        .field("member", connection.origin().member())
+        .field("member", connection.origin().memberId())
         .field("user", connection.user())
         .field("timeout_ms", connection.timeoutMillis())
         .field("expires_in_ms", view.sessionMillisLeft(session.id()))
         .field("removed", view.isSessionRemoved(session.id()))
         .field("ephemeral_count", session.ephemerals().size());
+    String transport = connection.origin().transport();
+    return transport.isEmpty() ? json : json.field("transport", transport);
   }
 
   /** Writes the field {@code session}, if the node is ephemeral. */

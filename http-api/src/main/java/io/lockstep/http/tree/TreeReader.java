@@ -12,10 +12,14 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
+import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.ZnodeRevertPlan;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.TreeStep;
+import io.lockstep.kv.command.TreeWrite;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.SubtreeSize;
@@ -71,7 +75,11 @@ final class TreeReader {
 
   /** Throws unless the client's roles let it read a node. */
   void requireRole(String path) {
-    Need missing = access.missing(TreeAccess.Action.READ, path);
+    requireRole(TreeAccess.Action.READ, path);
+  }
+
+  void requireRole(TreeAccess.Action action, String path) {
+    Need missing = access.missing(action, path);
     if (missing != null) {
       exchange.access().require(view, new AccessCheck.ForNeed(missing));
     }
@@ -113,12 +121,28 @@ final class TreeReader {
     return roleAllows(path) && access.aclAllows(TreeAccess.Action.READ, path, acl, meter);
   }
 
+  /** The command for steps of this client. */
+  EditNodes edit(String path, long seenRevision, List<TreeStep> steps) {
+    return new EditNodes(
+        path, exchange.address(), access.identities(), seenRevision, new TreeWrite(steps));
+  }
+
   /** Plans a revert from the path {@code from} on. */
   ZnodeRevertPlan plan(ZnodeRevertPlan.Target target, String from) {
     return new ZnodeRevertPlan(view.events(), view.tree(), access, target, from, meter);
   }
 
+  /** Whether the client has a permission, or permissions are not enforced. */
+  boolean may(Need need) {
+    Authorization client = exchange.access().reader(view);
+    return client == null || client.allows(need);
+  }
+
+  /** The size of a subtree, or of its top alone if the client's roles do not cover all of it. */
   SubtreeSize sizeOf(Znode node) {
+    if (!access.roleCoversSubtree(Verb.READ, node.path())) {
+      return new SubtreeSize(1, node.weightBytes());
+    }
     meter.search(node.children().count() == 0 ? 0 : 8L + node.key().length() / 16);
     return SubtreeSize.of(view.tree(), node);
   }

@@ -1,6 +1,8 @@
 package io.lockstep.http.tree;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
@@ -9,30 +11,48 @@ import io.lockstep.kv.tree.ChildCursor;
 import io.lockstep.kv.tree.SubtreeSize;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.tree.ZnodeKind;
+import io.lockstep.service.Coordinator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** {@code GET /v1/tree/nodes/{path}}: shows a node and a page of its children. */
+/** {@code /v1/tree/nodes/{path}}: shows a node and a page of its children, or changes it. */
 public final class ZnodesResource implements Resource {
   /** The part of a path before the path of the node. */
   public static final String PREFIX = "/v1/tree/nodes/";
 
   private final Reads reads;
+  private final ZnodeEditRequests edits;
 
-  public ZnodesResource(Reads reads) {
+  public ZnodesResource(Coordinator coordinator, Mutations mutations, Reads reads) {
+    this.edits = new ZnodeEditRequests(new TreeBodies(coordinator), mutations, reads);
     this.reads = reads;
   }
 
   @Override
   public void serve(Exchange exchange) {
+    switch (exchange.method()) {
+      case "GET", "HEAD" -> show(exchange);
+      case "POST" -> edits.create(exchange);
+      case "PUT" -> edits.set(exchange);
+      case "DELETE" -> edits.delete(exchange);
+      default -> {
+        exchange.route("tree-nodes");
+        AllowedMethods.notAllowed(exchange, "GET, HEAD, POST, PUT, DELETE");
+      }
+    }
+  }
+
+  private void show(Exchange exchange) {
     exchange.route("GET /v1/tree/nodes");
     TreeReader.begin(exchange);
     String path = TreeTargets.path(exchange, PREFIX);
     String after = TreeTargets.nameAfter(exchange.query());
+    String start = Objects.requireNonNullElse(exchange.query().text("prefix"), "");
     int limit = TreeTargets.limit(exchange.query());
     TreeReader.read(
-        reads, exchange, List.of(), reader -> new Page(reader, path, after, limit).run());
+        reads, exchange, List.of(), reader -> new Page(reader, path, start, after, limit).run());
   }
 
   /**
@@ -55,10 +75,10 @@ public final class ZnodesResource implements Resource {
     private final List<Child> children = new ArrayList<>();
     private boolean more;
 
-    Page(TreeReader reader, String path, @Nullable String after, int limit) {
+    Page(TreeReader reader, String path, String start, @Nullable String after, int limit) {
       this.reader = reader;
       this.node = reader.readable(path);
-      this.cursor = new ChildCursor(reader.view.tree(), path, after);
+      this.cursor = new ChildCursor(reader.view.tree(), path, start, after);
       this.limit = limit;
     }
 
@@ -94,7 +114,9 @@ public final class ZnodesResource implements Resource {
       TreeFields.data(json, node.data());
       TreeFields.stat(json, node.stat());
       TreeFields.acl(json, node.acl());
-      TreeFields.owner(json, reader.view, node);
+      if (reader.may(SessionsResource.TO_READ)) {
+        TreeFields.owner(json, reader.view, node);
+      }
       TreeFields.size(json, reader.sizeOf(node));
     }
 

@@ -8,6 +8,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.service.Bottlenecks;
+import io.lockstep.service.ClientPorts;
 import io.lockstep.service.MemberReport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +55,8 @@ class CertificateWarningsTest {
         "",
         "",
         List.of(),
-        Bottlenecks.NONE);
+        Bottlenecks.NONE,
+        ClientPorts.NONE);
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

@@ -51,6 +51,18 @@ class ContractTest {
           "/v1/txn", "{\"then\":[{\"add\":\"a\",\"delta\":1,\"max\":1}]}",
           "/v1/cluster:configure", "{\"leader_zone\":\"a\"}");
 
+  /** These operations confirm the state first, although their method is not GET. */
+  private static final Set<String> READ_FIRST =
+      Set.of(
+          "signShard",
+          "revertNodes",
+          "compareNodes",
+          "createNode",
+          "setNode",
+          "deleteNode",
+          "deleteSubtree",
+          "restoreNodes");
+
   private final Contract contract = new Contract();
 
   @Test
@@ -445,8 +457,7 @@ class ContractTest {
                     operation ->
                         operation.method().equals("GET")
                             || hasTag(operation, "watches")
-                            || List.of("signShard", "revertNodes", "compareNodes")
-                                .contains(operation.id())
+                            || READ_FIRST.contains(operation.id())
                             || hasTag(operation, "users")
                             || operation.id().equals("upgradeCluster"))
                 .toList();

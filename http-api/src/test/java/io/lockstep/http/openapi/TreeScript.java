@@ -39,6 +39,7 @@ final class TreeScript {
     request(200, "GET", "sessions/" + client.id(), "");
     request(404, "GET", "sessions/0x0", "");
     revert(client, good);
+    edit();
     request(200, "DELETE", "sessions/" + client.id(), "");
     request(404, "DELETE", "sessions/0x0", "");
     for (String route : List.of("compare", "import")) {
@@ -51,6 +52,45 @@ final class TreeScript {
     client.close();
     Compaction.setQuota(node, 1);
     request(507, "POST", "import", "{\"nodes\":[{\"path\":\"/more\"}]}");
+    request(507, "POST", "nodes/more", "{}");
+    request(507, "PUT", "nodes/app", "{\"data\":\"more\"}");
+    request(507, "POST", "restore/", "{\"nodes\":[{\"path\":\"/more\"}],\"preview_revision\":1}");
+  }
+
+  private void edit() throws IOException {
+    String data = "{\"data\":\"1\"}";
+    String large = "\"data\":\"" + "x".repeat((1 << 20) + 1) + "\"}";
+    for (String method : List.of("POST", "PUT")) {
+      request(200, method, "nodes/app/new", data);
+      request(404, method, "nodes/none/new", data);
+      request(413, method, "nodes/app/new", "{" + large);
+      request(422, method, "nodes/app/new", "{\"acl\":[" + "{},".repeat(1_000) + "{}]}");
+    }
+    request(409, "POST", "nodes/app/new", data);
+    request(409, "POST", "nodes/app/leader/new", data);
+    request(403, "POST", "nodes/app/secret/new", data);
+    request(200, "POST", "nodes/app/secret/new", data, TreeWriter.ANN_HEADER);
+    request(403, "PUT", "nodes/app/secret", data);
+    request(409, "PUT", "nodes/app/leader", data);
+    request(409, "PUT", "nodes/app/new?if_version=9", data);
+    request(200, "GET", "subtrees/app", "");
+    request(403, "GET", "subtrees/app/secret", "");
+    request(404, "GET", "subtrees/none", "");
+    request(422, "GET", "subtrees/", "");
+    for (String route : List.of("nodes/%s?if_version=0", "subtrees/%s?preview_revision=1")) {
+      request(403, "DELETE", route.formatted("app/secret/new"), "");
+      request(409, "DELETE", route.formatted("app/leader"), "");
+      request(409, "DELETE", route.formatted("app/new"), "");
+      request(422, "DELETE", route.formatted("zookeeper"), "");
+    }
+    request(409, "DELETE", "nodes/app", "");
+    request(200, "DELETE", "nodes/app/new", "");
+    request(404, "DELETE", "nodes/app/new", "");
+    request(200, "DELETE", "subtrees/app/new?preview_revision=1", "");
+    request(
+        200, "POST", "restore/app", "{\"nodes\":[{\"path\":\"/app\"},{\"path\":\"/app/leader\"}]}");
+    request(413, "POST", "restore/app", "{\"nodes\":[{\"path\":\"/app\"," + large + "]}");
+    request(422, "POST", "restore/app", "{\"nodes\":[" + "{},".repeat(1_000) + "{}]}");
   }
 
   private void revert(TreeWriter client, long good) throws IOException {

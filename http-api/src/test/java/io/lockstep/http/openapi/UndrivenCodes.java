@@ -51,7 +51,7 @@ final class UndrivenCodes {
           new Exemption(
               "value-too-large",
               (document, operation) ->
-                  !operation.path().startsWith("/v1/kv") && !operation.path().equals("/v1/txn"),
+                  !operation.path().matches("/v1/(kv.*|txn|tree/(nodes|restore)/.*)"),
               "carries no value"),
           new Exemption(
               "body-too-large",
@@ -79,6 +79,10 @@ final class UndrivenCodes {
               "too-many-items",
               (document, operation) -> operation.id().equals("revertNodes"),
               "millions of changes between the plan of a step and its entry"),
+          new Exemption(
+              "node-not-empty",
+              (document, operation) -> operation.id().equals("deleteSubtree"),
+              "a new child between the plan of a step and its entry"),
           new Exemption("too-many-members", (document, operation) -> true, "23 members"),
           new Exemption(
               "outcome-unknown",

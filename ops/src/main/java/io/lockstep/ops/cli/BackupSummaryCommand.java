@@ -97,6 +97,14 @@ public final class BackupSummaryCommand implements Callable<Integer> {
         "Time      " + (millis == 0 ? "unknown" : Times.text(millis) + " (the last change)"));
     out.println("Level     " + state.level());
     out.println("Keys      " + state.keys().size() + " (" + size(state.keys().weightBytes()) + ")");
+    if (state.tree().ownNodes() > 0) {
+      out.println(
+          "Tree      "
+              + state.tree().ownNodes()
+              + " nodes ("
+              + size(state.tree().weightBytes())
+              + ")");
+    }
     out.println("Leases    " + (state.leases().size() - state.tree().sessions().size()));
     out.println("Locks     " + state.locks().held() + " held");
     out.println("Users     " + state.access().table().userCount());

@@ -19,6 +19,15 @@ final class ClientOptions {
   private String client = "";
 
   @Option(
+      names = "--client-plain",
+      defaultValue = "",
+      paramLabel = "HOST:PORT",
+      description =
+          "A further address for HTTP and etcd's API, without TLS. Administration and backups need"
+              + " a token there in every mode (default: none).")
+  private String plain = "";
+
+  @Option(
       names = "--client-url",
       defaultValue = "",
       paramLabel = "URL",
@@ -78,6 +87,7 @@ final class ClientOptions {
         connections,
         connectionsPerAddress,
         OptionValues.duration("--etcd-progress-interval", etcdProgressInterval, 100).toMillis(),
-        zookeeper);
+        zookeeper,
+        OptionValues.addressIfAny("--client-plain", plain));
   }
 }

@@ -2,8 +2,10 @@ package io.lockstep.ops.cli;
 
 import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.ProblemException;
+import io.lockstep.ops.config.Address;
 import java.time.Duration;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the values of options. A wrong value causes an exception that names the option. */
 final class OptionValues {
@@ -37,5 +39,10 @@ final class OptionValues {
               + "'",
           wrong);
     }
+  }
+
+  /** Null for a blank value. */
+  static @Nullable Address addressIfAny(String option, String text) {
+    return text.isBlank() ? null : parse(option, text, Address::parse);
   }
 }

@@ -1,8 +1,13 @@
 package io.lockstep.ops.config;
 
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.service.ClientPorts;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,15 +18,18 @@ import org.jspecify.annotations.Nullable;
  * @param connectionsPerAddressMax the maximum number of open connections from one address
  * @param etcdProgressMillis the interval between the progress notifications of etcd's watches
  * @param zookeeper null if the node does not serve ZooKeeper's protocol
+ * @param plain the further port without TLS; null for none
  */
 public record ClientRules(
     List<String> origins,
     int connectionsMax,
     int connectionsPerAddressMax,
     long etcdProgressMillis,
-    @Nullable ZooKeeperPort zookeeper) {
+    @Nullable ZooKeeperPort zookeeper,
+    @Nullable Address plain) {
   /** The defaults of the options. */
-  public static final ClientRules DEFAULT = new ClientRules(List.of(), 20_000, 2_000, 4_000, null);
+  public static final ClientRules DEFAULT =
+      new ClientRules(List.of(), 20_000, 2_000, 4_000, null, null);
 
   private static final String ORIGIN_FORM =
       "--allow-origin is scheme, host and port, such as https://console.example";
@@ -32,6 +40,39 @@ public record ClientRules(
       throw new IllegalArgumentException(
           "--connections and --connections-per-address must be at least 1");
     }
+  }
+
+  /** The addresses beside the client port, by the names of their options. */
+  public SortedMap<String, Address> furtherPorts() {
+    SortedMap<String, Address> ports = new TreeMap<>();
+    if (plain != null) {
+      ports.put("client-plain", plain);
+    }
+    if (zookeeper != null && zookeeper.address() != null) {
+      ports.put("zookeeper", zookeeper.address());
+    }
+    if (zookeeper != null && zookeeper.plain() != null) {
+      ports.put("zookeeper-plain", zookeeper.plain());
+    }
+    return ports;
+  }
+
+  /** Describes these ports for the other members. */
+  public ClientPorts ports(boolean hasTls) {
+    String http = Objects.toString(plain, "");
+    if (zookeeper == null) {
+      return new ClientPorts(http, "", "", false, false, TreeLimits.DATA_BYTES_MAX, 0);
+    }
+    String first = Objects.toString(zookeeper.address(), "");
+    ZooKeeperPort.Sasl sasl = zookeeper.sasl();
+    return new ClientPorts(
+        http,
+        hasTls ? first : "",
+        Objects.toString(zookeeper.plain(), hasTls ? "" : first),
+        sasl != null,
+        sasl != null && sasl.isRequired(),
+        zookeeper.requestBytesMax(),
+        zookeeper.timeouts().maxMillis());
   }
 
   /**

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -180,7 +181,7 @@ public record NodeConfig(
       throw new IllegalArgumentException(
           "--client " + client + " and --peer " + peer + " use the same port: change one of them");
     }
-    checkPort(clients.zookeeper(), client, peer);
+    checkPorts(clients, client, peer);
     if (new TreeSet<>(addresses(cluster)).size() < cluster.size()) {
       throw new IllegalArgumentException("--cluster lists an address twice: " + addresses(cluster));
     }
@@ -213,20 +214,19 @@ public record NodeConfig(
     }
   }
 
-  private static void checkPort(
-      @Nullable ZooKeeperPort zookeeper, Address client, PeerAddress peer) {
-    if (zookeeper == null) {
-      return;
-    }
-    Address own = zookeeper.address();
-    boolean isOfClients = own.overlaps(client);
-    if (isOfClients || own.overlaps(new Address(peer.host(), peer.port()))) {
-      throw new IllegalArgumentException(
-          "--zookeeper "
-              + own
-              + " and "
-              + (isOfClients ? "--client " + client : "--peer " + peer)
-              + " use the same port: change one of them");
+  private static void checkPorts(ClientRules clients, Address client, PeerAddress peer) {
+    SortedMap<String, Address> taken =
+        new TreeMap<>(Map.of("client", client, "peer", new Address(peer.host(), peer.port())));
+    for (Map.Entry<String, Address> own : clients.furtherPorts().entrySet()) {
+      taken.forEach(
+          (option, address) -> {
+            if (own.getValue().overlaps(address)) {
+              throw new IllegalArgumentException(
+                  "--%s %s and --%s %s use the same port: change one of them"
+                      .formatted(own.getKey(), own.getValue(), option, address));
+            }
+          });
+      taken.put(own.getKey(), own.getValue());
     }
   }
 

@@ -19,6 +19,8 @@ import io.lockstep.ops.metrics.TreeMeters;
 import io.lockstep.raft.tls.TlsSource;
 import io.lockstep.service.Coordinator;
 import io.lockstep.zookeeper.ZooKeeperService;
+import io.lockstep.zookeeper.access.PortRules;
+import io.lockstep.zookeeper.sasl.SaslRules;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -112,7 +114,15 @@ final class ClientPort {
             access(checks),
             new EtcdProtocol());
     awaitPort(http.start());
-    serveZooKeeper(http, coordinator, metrics);
+    Address plain = config.clients().plain();
+    if (plain != null) {
+      open(
+          http.openPlainPort(plain.host(), plain.port()),
+          "clients without TLS",
+          plain,
+          "--client-plain");
+    }
+    serveZooKeeper(http, coordinator, metrics, checks);
     openAdminSocket(http);
     awaitPort(starting.close());
     return http;
@@ -123,25 +133,57 @@ final class ClientPort {
     return audit;
   }
 
-  private void serveZooKeeper(HttpService http, Coordinator coordinator, NodeMetrics metrics)
+  private void serveZooKeeper(
+      HttpService http, Coordinator coordinator, NodeMetrics metrics, PeriodicChecks checks)
       throws StartupException {
     ZooKeeperPort port = config.clients().zookeeper();
     if (port == null) {
       return;
     }
-    Address address = port.address();
-    ZooKeeperService service = new ZooKeeperService(http, coordinator, port.timeouts());
+    PortRules rules =
+        new PortRules(port.requestBytesMax(), port.clientAuth(), saslRules(port.sasl(), checks));
+    ZooKeeperService service = new ZooKeeperService(http, coordinator, port.timeouts(), rules);
     TreeMeters.bindPort(metrics, service.stats());
-    awaitPort(
+    Address plain = port.plain();
+    if (plain != null) {
+      open(
+          service.startPlain(plain.host(), plain.port()),
+          "ZooKeeper's clients without TLS",
+          plain,
+          "--zookeeper-plain");
+    }
+    Address address = port.address();
+    if (address == null) {
+      return;
+    }
+    open(
         service.start(address.host(), address.port()),
-        "ZooKeeper's clients on " + address + " (--zookeeper)");
-    LOG.info("{} listens for ZooKeeper's clients on {}", config.id(), address);
+        "ZooKeeper's clients",
+        address,
+        "--zookeeper");
     if (certificates == null && !HttpOptions.isLoopback(address.host())) {
       LOG.warn(
           "the port {} for ZooKeeper's clients has no TLS: anyone on this network can read"
               + " data and passwords. Set --tls DIR",
           address);
     }
+  }
+
+  private void open(Future<Integer> listening, String clients, Address address, String option)
+      throws StartupException {
+    awaitPort(listening, clients + " on " + address + " (" + option + ")");
+    LOG.info("{} listens for {} on {}", config.id(), clients, address);
+  }
+
+  private static @Nullable SaslRules saslRules(
+      ZooKeeperPort.@Nullable Sasl sasl, PeriodicChecks checks) throws StartupException {
+    if (sasl == null) {
+      return null;
+    }
+    JaasSecrets secrets = JaasSecrets.open(sasl.jaas());
+    checks.saslSecrets(secrets);
+    return new SaslRules(
+        secrets, sasl.isRequired(), sasl.removesHost(), sasl.removesRealm(), sasl.users());
   }
 
   private AccessOptions access(PeriodicChecks checks) throws StartupException {

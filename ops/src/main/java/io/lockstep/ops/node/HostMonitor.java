@@ -3,6 +3,7 @@ package io.lockstep.ops.node;
 import io.lockstep.ops.metrics.NodeMetrics;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.tls.TlsIdentity;
+import io.lockstep.service.ClientPorts;
 import io.lockstep.service.HostInfo;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -53,7 +54,7 @@ final class HostMonitor {
   }
 
   /** Returns the host information that this node reports to the other members. */
-  HostInfo facts(Supplier<@Nullable TlsIdentity> tls) {
-    return new HostInfo(Build.version(), Build.commit(), this::diskFreeBytes, tls, zone);
+  HostInfo facts(Supplier<@Nullable TlsIdentity> tls, ClientPorts ports) {
+    return new HostInfo(Build.version(), Build.commit(), this::diskFreeBytes, tls, zone, ports);
   }
 }

@@ -171,7 +171,9 @@ final class NodeAssembly {
             config.quotaBytes(),
             members::contacts,
             keys.ring()::toPublish,
-            host.facts(certificates == null ? () -> null : certificates.node()::current),
+            host.facts(
+                certificates == null ? () -> null : certificates.node()::current,
+                config.clients().ports(certificates != null)),
             new IdRules()),
         CoordinatorOptions.DEFAULT.withOutstandingAtMost(QUEUE_BYTES));
   }

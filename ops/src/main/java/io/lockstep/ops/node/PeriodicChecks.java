@@ -41,12 +41,19 @@ final class PeriodicChecks {
     reloadEvery(JwtVerifier.PERIOD_MILLIS, tokens::refresh);
   }
 
+  /** Reads the passwords and the principal for SASL again. */
+  void saslSecrets(JaasSecrets secrets) {
+    reloadEvery(
+        NodeCertificates.PERIOD_MILLIS,
+        () -> onWorker("cannot read the JAAS file", secrets::reload));
+  }
+
   private void reloadEvery(long millis, Runnable reload) {
     reloads.add(reload);
     vertx.setPeriodic(millis, id -> reload.run());
   }
 
-  /** Reads the certificates and the issuer's keys now. Any thread may call this. */
+  /** Reads the certificates, the JAAS file and the issuer's keys now. Any thread may call this. */
   void reload() {
     context.runOnContext(turn -> reloads.forEach(Runnable::run));
   }

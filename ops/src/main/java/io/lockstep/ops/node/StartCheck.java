@@ -53,10 +53,14 @@ public final class StartCheck {
     check.step("disk", check::disk);
     check.step("client port", () -> check.port(config.client().host(), config.client().port()));
     check.step("peer port", () -> check.port(config.peer().host(), config.peer().port()));
+    config
+        .clients()
+        .furtherPorts()
+        .forEach((name, at) -> check.step(name, () -> check.port(at.host(), at.port())));
     ZooKeeperPort zookeeper = config.clients().zookeeper();
-    if (zookeeper != null) {
-      check.step(
-          "zookeeper", () -> check.port(zookeeper.address().host(), zookeeper.address().port()));
+    ZooKeeperPort.Sasl sasl = zookeeper == null ? null : zookeeper.sasl();
+    if (sasl != null) {
+      check.step("sasl", () -> JaasSecrets.open(sasl.jaas()).describe());
     }
     out.accept(config.id() + (check.result == ExitCode.OK ? " can start." : " cannot start."));
     return check.result;

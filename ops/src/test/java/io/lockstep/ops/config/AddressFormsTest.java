@@ -98,7 +98,12 @@ class AddressFormsTest {
     assertEquals(
         List.of("http://shop_console:3000", "http://shop_console"),
         new ClientRules(
-                List.of("http://Shop_Console:3000/", "http://shop_console:80"), 1, 1, 100, null)
+                List.of("http://Shop_Console:3000/", "http://shop_console:80"),
+                1,
+                1,
+                100,
+                null,
+                null)
             .origins());
   }
 }

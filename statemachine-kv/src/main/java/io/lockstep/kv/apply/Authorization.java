@@ -4,6 +4,7 @@ import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
@@ -18,6 +19,7 @@ import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.DrainWorkers;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
@@ -154,7 +156,8 @@ public final class Authorization {
       case GiveBackShards _, DrainWorkers _ -> missingNeed(command);
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ ->
           missingNeed(command);
-      case RemoveSession _, RevertNodes _, ImportNodes _ -> missingNeed(command);
+      case RemoveSession _, RevertNodes _, ImportNodes _, EditNodes _, AddPart _ ->
+          missingNeed(command);
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> missingNeed(command);
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> missingNeed(command);
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> missingNeed(command);

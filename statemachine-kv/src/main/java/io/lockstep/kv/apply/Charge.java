@@ -2,6 +2,7 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
@@ -16,6 +17,7 @@ import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.DrainWorkers;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
@@ -142,8 +144,9 @@ sealed interface Charge {
       case RemoveWorker _ -> FREE;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> FREE;
       case OpenSession _, RevertNodes _, ImportNodes _ -> EVENTS;
+      case EditNodes edit -> edit.write().onlyRemoves() ? FREE : EVENTS;
       case WriteTree _ -> new EachWrite();
-      case ResumeSession _, CloseSession _, RemoveSession _ -> FREE;
+      case ResumeSession _, CloseSession _, RemoveSession _, AddPart _ -> FREE;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> FREE;
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> FREE;
       case SetLeaderZone _, RaiseRevision _, RaiseLevel _ -> FREE;

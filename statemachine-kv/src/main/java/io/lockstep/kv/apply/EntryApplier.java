@@ -4,6 +4,7 @@ import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
@@ -76,6 +77,7 @@ public final class EntryApplier {
       draft.setClock(RequestCodec.wallMillisOf(entry.payload()));
     }
     Expiry.run(draft, state, entry.kind());
+    RequestParts.removeIdle(draft);
     AppliedResult applied =
         switch (entry.kind()) {
           case EMPTY -> {
@@ -94,14 +96,21 @@ public final class EntryApplier {
 
   private static AppliedResult applyCommand(Draft draft, Entry entry) {
     draft.meter.bytes(entry.payload().length());
-    Request request;
+    Request ofEntry;
+    Request completed;
     try {
-      request = RequestCodec.decode(entry.payload());
+      ofEntry = RequestCodec.decode(entry.payload());
+      completed = RequestParts.completedBy(draft, ofEntry);
     } catch (Malformed e) {
       return applied(draft, new MalformedCommand(String.valueOf(e.getMessage())));
     }
+    Request request = completed == null ? ofEntry : completed;
     if (!Expiry.endDependenciesOf(draft, request)) {
       return applied(draft, new Failure.ExpiryBacklog());
+    }
+    // After a backlog, the node repeats only the last part. So the others stay until here.
+    if (completed != null && ofEntry.command() instanceof AddPart last) {
+      RequestParts.remove(draft, last);
     }
     Supplier<Result> refusal = RequestBudget.refusalOf(draft, request);
     return refusal == null

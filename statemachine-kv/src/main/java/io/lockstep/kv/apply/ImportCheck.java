@@ -31,12 +31,14 @@ public final class ImportCheck {
   public record Verdict(ImportState state, @Nullable Znode node) {}
 
   private final TreeAccess access;
+  private final int level;
   private final WorkMeter meter;
 
   /** Most nodes have the ACL of the node before them, and share its object. */
   private Acl lastAcl = Acl.OPEN;
 
-  public ImportCheck(TreeAccess access, WorkMeter meter) {
+  public ImportCheck(TreeAccess access, int level, WorkMeter meter) {
+    this.level = level;
     this.access = access;
     this.meter = meter;
   }
@@ -49,7 +51,7 @@ public final class ImportCheck {
     if (!ZnodePaths.isValid(path) || ZnodePaths.isWithin(path, "/zookeeper")) {
       return new Verdict(ImportState.BAD_PATH, null);
     }
-    if (data != null && data.length() > TreeLimits.DATA_BYTES_MAX) {
+    if (data != null && data.length() > TreeLimits.dataBytesMax(level)) {
       return new Verdict(ImportState.TOO_LARGE, null);
     }
     if (!hasValidStat(wanted)) {
@@ -58,7 +60,7 @@ public final class ImportCheck {
     Acl acl =
         wanted.acl().equals(lastAcl.entries())
             ? lastAcl
-            : Acl.requested(wanted.acl(), List.of(), meter);
+            : Acl.requested(wanted.acl(), List.of(), level, meter);
     if (acl == null) {
       return new Verdict(ImportState.BAD_ACL, null);
     }

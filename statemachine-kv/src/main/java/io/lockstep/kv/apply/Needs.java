@@ -3,6 +3,7 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
@@ -15,6 +16,7 @@ import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
@@ -192,7 +194,8 @@ public final class Needs {
   private void tree(Command.OfTree command) {
     switch (command) {
       // A refused write must not stop the next, so TreeSteps checks each step by itself.
-      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> {}
+      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _, EditNodes _ -> {}
+      case AddPart _ -> out.accept(new Need.OnlyNodes());
       case RemoveSession _ -> out.accept(Need.on(ObjectKind.LEASE, Verb.ADMIN));
       // An import chooses zxids, which are fencing tokens, and can change the root.
       case ImportNodes _ -> {

@@ -1,7 +1,9 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.CloseSession;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.OpenSession;
 import io.lockstep.kv.command.Command.RemoveSession;
@@ -413,7 +415,7 @@ final class OverdueDependencies {
   /** A command depends only on its own session: it is safe that other nodes end late. */
   private void sessionOf(Command.OfTree command) {
     switch (command) {
-      case OpenSession _, RevertNodes _, ImportNodes _ -> {}
+      case OpenSession _, RevertNodes _, ImportNodes _, EditNodes _, AddPart _ -> {}
       case RemoveSession remove -> session(remove.session());
       case ResumeSession resume -> session(resume.session());
       case CloseSession close -> session(close.session());

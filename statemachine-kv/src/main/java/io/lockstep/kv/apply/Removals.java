@@ -2,6 +2,7 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
@@ -16,6 +17,7 @@ import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.DrainWorkers;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
@@ -68,6 +70,7 @@ import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.QuotaExemption;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.command.TreeStep;
+import io.lockstep.kv.command.TreeWrite;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Lock;
@@ -120,24 +123,25 @@ public final class Removals {
       case JoinGroup _, ResizeGroup _ -> false;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> false;
       case CloseSession close -> state.tree().session(close.session()) != null;
-      case WriteTree write -> deletesNode(state, write);
+      // The command may stop after its first write.
+      case WriteTree write -> write.onlyRemoves() && deletesNode(state, write.writes().getFirst());
+      case EditNodes edit -> deletesNode(state, edit.write());
       case RemoveSession remove -> isRemovable(state, remove.session());
-      case OpenSession _, ResumeSession _, RevertNodes _, ImportNodes _ -> false;
+      case OpenSession _, ResumeSession _, RevertNodes _, ImportNodes _, AddPart _ -> false;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> false;
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> false;
       case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> false;
     };
   }
 
-  /** Looks only at the first write, because the command may stop after it. */
   private static boolean isRemovable(State state, long id) {
     Session session = state.tree().session(id);
     return session != null && !state.leases().require(session.lease()).isOfRemovedSession();
   }
 
-  private static boolean deletesNode(State state, WriteTree command) {
-    return command.onlyRemoves()
-        && command.writes().getFirst().steps().stream()
+  private static boolean deletesNode(State state, TreeWrite write) {
+    return write.onlyRemoves()
+        && write.steps().stream()
             .filter(TreeStep.Delete.class::isInstance)
             .limit(1)
             .anyMatch(step -> state.tree().node(step.path()) != null);

@@ -2,6 +2,7 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
@@ -16,6 +17,7 @@ import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.DrainWorkers;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
@@ -104,6 +106,7 @@ final class RequestBudget {
       case GiveBackShards _, DrainWorkers _ -> REFUSED;
       case ServerAlive _, AnnounceAddress _, PublishKey _, FirstQuota _ -> REFUSED;
       case OpenSession _, ResumeSession _, RemoveSession _, RevertNodes _, ImportNodes _ -> REFUSED;
+      case EditNodes _, AddPart _ -> REFUSED;
       // The first ends one object. TreeWrites gives each write a budget of its own.
       case CloseSession _, WriteTree _ -> null;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> REFUSED;

@@ -1,7 +1,9 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.CloseSession;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.OpenSession;
 import io.lockstep.kv.command.Command.RemoveSession;
@@ -42,6 +44,8 @@ final class SessionCommands {
       case RemoveSession remove -> remove(draft, remove.session());
       case ImportNodes nodes -> ZnodeImports.apply(draft, nodes.batch(), principal);
       case RevertNodes(RestoreBatch revert) -> ZnodeReverts.apply(draft, revert, principal);
+      case EditNodes edit -> ZnodeEdits.apply(draft, edit, principal);
+      case AddPart part -> RequestParts.add(draft, part);
       case WriteTree write -> {
         Failure refusal = refusalToServe(draft, write.session(), write.connection());
         yield refusal == null ? writeOnce(draft, write, principal) : refusal;

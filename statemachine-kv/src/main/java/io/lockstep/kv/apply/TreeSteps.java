@@ -41,12 +41,12 @@ final class TreeSteps {
   }
 
   private final Draft draft;
-  private final long sessionId;
+  private final ZnodeChanges.Writer writer;
   private final TreeAccess access;
 
-  TreeSteps(Draft draft, long sessionId, TreeAccess access) {
+  TreeSteps(Draft draft, ZnodeChanges.Writer writer, TreeAccess access) {
     this.draft = draft;
-    this.sessionId = sessionId;
+    this.writer = writer;
     this.access = access;
   }
 
@@ -68,8 +68,7 @@ final class TreeSteps {
   }
 
   private StepResult create(Create create) throws Refusal {
-    Session session = session();
-    Lifetime lifetime = lifetime(create, session);
+    Lifetime lifetime = lifetime(create);
     require(ZnodePaths.hasParent(create.path()) && fits(create.data()), BAD_ARGUMENTS);
     Acl acl = acl(create.acl());
     String path = create.isSequential() ? create.path() + sequenceNumber(create) : create.path();
@@ -84,15 +83,15 @@ final class TreeSteps {
     require(draft.tree.node(path) == null, TreeError.NODE_EXISTS);
     require(parent.kind() != ZnodeKind.EPHEMERAL, TreeError.NO_CHILDREN_FOR_EPHEMERALS);
     require(
-        lifetime.kind() != ZnodeKind.EPHEMERAL || session.hasRoomFor(path),
+        lifetime.kind() != ZnodeKind.EPHEMERAL || session().hasRoomFor(path),
         TreeError.QUOTA_EXCEEDED);
     Acl shared = acl.equals(parent.acl()) ? parent.acl() : acl;
     Znode node = Znode.create(path, create.data(), shared, lifetime, draft.nextRevision(), time());
-    ZnodeChanges.add(draft, parent, node, writer());
+    ZnodeChanges.add(draft, parent, node, writer);
     return new StepResult(path, node.stat());
   }
 
-  private Lifetime lifetime(Create create, Session session) throws Refusal {
+  private Lifetime lifetime(Create create) throws Refusal {
     long ttl = create.ttlMillis();
     if (create.flags() == Create.WITH_TTL || create.flags() == Create.SEQUENTIAL_WITH_TTL) {
       require(ttl > 0 && ttl <= TreeLimits.NODE_TTL_MILLIS_MAX, BAD_ARGUMENTS);
@@ -101,7 +100,7 @@ final class TreeSteps {
     require(ttl < 0, BAD_ARGUMENTS);
     return switch (create.flags()) {
       case Create.PERSISTENT, Create.PERSISTENT_SEQUENTIAL -> Lifetime.PERSISTENT;
-      case Create.EPHEMERAL, Create.EPHEMERAL_SEQUENTIAL -> Lifetime.of(session);
+      case Create.EPHEMERAL, Create.EPHEMERAL_SEQUENTIAL -> Lifetime.of(session());
       case Create.CONTAINER -> Lifetime.CONTAINER;
       default -> throw new Refusal(BAD_ARGUMENTS);
     };
@@ -124,7 +123,7 @@ final class TreeSteps {
     Znode node = node(path);
     requireVersion(node.content().version(), delete.version());
     require(node.children().count() == 0, TreeError.NOT_EMPTY);
-    ZnodeChanges.remove(draft, node, ZnodeChange.DELETED, writer());
+    ZnodeChanges.remove(draft, node, ZnodeChange.DELETED, writer);
     return StepResult.NONE;
   }
 
@@ -133,7 +132,7 @@ final class TreeSteps {
     Znode node = node(Action.SET_DATA, set.path());
     requireVersion(node.content().version(), set.version());
     Znode changed = node.withData(set.data(), draft.nextRevision(), time(), draft.now);
-    ZnodeChanges.replace(draft, ZnodeChange.DATA_SET, node, changed, writer());
+    ZnodeChanges.replace(draft, ZnodeChange.DATA_SET, node, changed, writer);
     return new StepResult("", changed.stat());
   }
 
@@ -143,12 +142,12 @@ final class TreeSteps {
     Znode node = node(Action.SET_ACL, set.path());
     requireVersion(node.aversion(), set.version());
     Znode changed = node.withAcl(acl);
-    ZnodeChanges.replace(draft, ZnodeChange.ACL_SET, node, changed, writer());
+    ZnodeChanges.replace(draft, ZnodeChange.ACL_SET, node, changed, writer);
     return new StepResult("", changed.stat());
   }
 
   private Acl acl(List<AclEntry> entries) throws Refusal {
-    Acl acl = Acl.requested(entries, access.identities(), draft.meter);
+    Acl acl = Acl.requested(entries, access.identities(), draft.level, draft.meter);
     if (acl == null) {
       throw new Refusal(TreeError.INVALID_ACL);
     }
@@ -177,20 +176,17 @@ final class TreeSteps {
     return node;
   }
 
-  private ZnodeChanges.Writer writer() {
-    return ZnodeChanges.Writer.of(session());
-  }
-
-  private Session session() {
-    return draft.tree.sessions().require(sessionId);
+  private Session session() throws Refusal {
+    require(writer.session() != 0, BAD_ARGUMENTS);
+    return draft.tree.sessions().require(writer.session());
   }
 
   private long time() {
     return draft.stamp().timeMillis();
   }
 
-  private static boolean fits(@Nullable Bytes data) {
-    return data == null || data.length() <= TreeLimits.DATA_BYTES_MAX;
+  private boolean fits(@Nullable Bytes data) {
+    return data == null || data.length() <= TreeLimits.dataBytesMax(draft.level);
   }
 
   private static void requireVersion(int version, int expected) throws Refusal {

@@ -30,8 +30,8 @@ final class TreeWrites {
   /** The session must exist. */
   static Result apply(Draft draft, WriteTree command, String principal) {
     TreeAccess access = SessionOwners.access(draft, principal, command.identities());
-    TreeSteps steps = new TreeSteps(draft, command.session(), access);
     Session session = draft.tree.sessions().require(command.session());
+    TreeSteps steps = new TreeSteps(draft, ZnodeChanges.Writer.of(session), access);
     TreeError notOwner = SessionOwners.transfer(draft, session, principal);
     List<WriteOutcome> outcomes = new ArrayList<>();
     long unitsEnd = draft.meter.units() + ENTRY_UNITS;
@@ -73,7 +73,7 @@ final class TreeWrites {
 
   /** Closes the revision of an applied write. The caller must undo a refused one. */
   private static WriteOutcome applyWithinMeter(Draft draft, TreeSteps steps, TreeWrite write) {
-    if (write.steps().size() > TreeLimits.STEPS_MAX) {
+    if (!write.isWithinLimits()) {
       return new WriteOutcome.Refused(draft.revision(), 0, TreeError.BAD_ARGUMENTS);
     }
     List<StepResult> results = new ArrayList<>(write.steps().size());

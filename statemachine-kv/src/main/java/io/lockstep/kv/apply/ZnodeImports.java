@@ -28,7 +28,7 @@ final class ZnodeImports {
     this.draft = draft;
     TreeAccess access =
         new TreeAccess(draft.access.table(), principal, draft.now, command.identities());
-    check = new ImportCheck(access, draft.meter);
+    check = new ImportCheck(access, draft.level, draft.meter);
     writer = new ZnodeChanges.Writer(0, command.address());
     isWatched = !draft.tree.sessions().isEmpty();
   }

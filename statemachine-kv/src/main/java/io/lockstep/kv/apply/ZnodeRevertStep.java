@@ -9,7 +9,7 @@ public final class ZnodeRevertStep {
   /** The paths that one step examines. */
   public static final int PATHS_MAX = 5_000;
 
-  /** Leaves room in a log entry for the other fields. The largest node fits too. */
+  /** Leaves room in a log entry for the other fields. A larger node gets a step alone. */
   private static final long WEIGHT_MAX = 3 << 19;
 
   private final List<ZnodeRestore> nodes = new ArrayList<>();

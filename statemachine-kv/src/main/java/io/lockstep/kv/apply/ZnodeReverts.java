@@ -111,7 +111,7 @@ final class ZnodeReverts {
   private boolean create(ZnodeRestore restore) {
     String path = restore.path();
     ZnodeRestore.Content content = restore.content();
-    Acl acl = Acl.stored(restore.acl(), draft.meter);
+    Acl acl = Acl.stored(restore.acl(), draft.level, draft.meter);
     Znode parent = draft.tree.node(ZnodePaths.parentOf(path));
     if (content == null
         || acl == null
@@ -136,7 +136,7 @@ final class ZnodeReverts {
   private boolean update(Znode node, ZnodeRestore restore) {
     ZnodeRestore.Content content = restore.content();
 
-    Acl acl = Acl.stored(restore.acl(), draft.meter);
+    Acl acl = Acl.stored(restore.acl(), draft.level, draft.meter);
     if (!mayUpdate(node, restore, acl)) {
       return false;
     }

@@ -481,6 +481,38 @@ public sealed interface Command {
   /** Inserts nodes of another ZooKeeper. The result is {@link TreeResult.Imported}. */
   record ImportNodes(ImportBatch batch) implements OfTree {}
 
+  /**
+   * Changes nodes without a session, in one revision. It changes no ephemeral node, because the
+   * owner would not learn that it has lost a lock. The result is {@link TreeResult.Edited} or
+   * {@link Failure.EditRefused}.
+   *
+   * @param path the node or subtree that the client has named, for the audit log
+   * @param address of the client, for the history
+   * @param seenRevision a step fails if its node was created or written after this revision
+   */
+  record EditNodes(
+      String path, String address, List<Identity> identities, long seenRevision, TreeWrite write)
+      implements OfTree {
+    public EditNodes {
+      identities = List.copyOf(identities);
+    }
+  }
+
+  /**
+   * Carries a part of an encoded request that is too large for one entry. The entry with the last
+   * part applies that request, and has its result. Other parts get {@link TreeResult.PartAdded}.
+   *
+   * @param id a random number that the parts of one request share
+   */
+  record AddPart(long id, int totalBytes, int offset, Bytes bytes) implements OfTree {
+    /** The largest data, and room for the other fields of a request. */
+    public static final int TOTAL_BYTES_MAX = TreeLimits.LARGE_DATA_BYTES_MAX + (2 << 20);
+
+    public boolean isLast() {
+      return offset + bytes.length() == totalBytes;
+    }
+  }
+
   /** Commands for a group of shards. */
   sealed interface OfShards extends Command {
     Bytes group();

@@ -11,6 +11,7 @@ import static io.lockstep.kv.command.Level.FIFTH;
 import static io.lockstep.kv.command.Level.FIRST;
 import static io.lockstep.kv.command.Level.FOURTH;
 import static io.lockstep.kv.command.Level.SECOND;
+import static io.lockstep.kv.command.Level.SIXTH;
 import static io.lockstep.kv.command.Level.THIRD;
 import static io.lockstep.kv.command.RequestPriority.ACQUIRE;
 import static io.lockstep.kv.command.RequestPriority.IDS;
@@ -20,6 +21,7 @@ import static io.lockstep.kv.command.RequestPriority.SERVICE;
 import static io.lockstep.kv.command.RequestPriority.WRITE;
 
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
@@ -34,6 +36,7 @@ import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.DrainWorkers;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
@@ -90,9 +93,16 @@ import io.lockstep.kv.command.LeaseBinding.OwnTtl;
  * @param priority decides when a node refuses the command under load or with a full disk
  * @param effect decides whether quotas and the limits on stored answers can refuse the command
  * @param enforcement decides in which modes a client needs the permissions of the command
+ * @param allowsParts whether a command that exceeds an entry goes through the log in parts
  */
 public record CommandTraits(
-    int format, int level, RequestPriority priority, Effect effect, Enforcement enforcement) {
+    int format,
+    int level,
+    RequestPriority priority,
+    Effect effect,
+    Enforcement enforcement,
+    boolean allowsParts) {
+
   /** The effect of a command on the state. {@link QuotaExemption} follows from it. */
   public enum Effect {
     /** The command can make the state grow, or it only reads. */
@@ -231,9 +241,15 @@ public record CommandTraits(
       case OpenSession _ -> row(15, FIFTH, ACQUIRE, GROWS, BY_MODE);
       case ResumeSession _ -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
       case CloseSession _, RemoveSession _ -> row(15, FIFTH, RENEW, RELEASES, BY_MODE);
-      case RevertNodes _, ImportNodes _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
-      case WriteTree c when c.onlyRemoves() -> row(15, FIFTH, REMOVE, DELETES, BY_MODE);
-      case WriteTree _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
+      case EditNodes c when c.write().onlyRemoves() ->
+          row(16, SIXTH, REMOVE, DELETES, BY_MODE).inParts();
+      case EditNodes _ -> row(16, SIXTH, WRITE, GROWS, BY_MODE).inParts();
+      case AddPart _ -> row(16, SIXTH, WRITE, ADMINISTERS, BY_MODE);
+      case RevertNodes c when c.batch().hasLargeData() ->
+          row(16, SIXTH, WRITE, GROWS, BY_MODE).inParts();
+      case RevertNodes _, ImportNodes _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE).inParts();
+      case WriteTree c when c.onlyRemoves() -> row(15, FIFTH, REMOVE, DELETES, BY_MODE).inParts();
+      case WriteTree _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE).inParts();
     };
   }
 
@@ -254,7 +270,11 @@ public record CommandTraits(
 
   private static CommandTraits row(
       int format, int level, RequestPriority priority, Effect effect, Enforcement enforcement) {
-    return new CommandTraits(format, level, priority, effect, enforcement);
+    return new CommandTraits(format, level, priority, effect, enforcement, false);
+  }
+
+  private CommandTraits inParts() {
+    return new CommandTraits(format, level, priority, effect, enforcement, true);
   }
 
   /** Raises this row to {@code needed} and its format, unless it has that level already. */

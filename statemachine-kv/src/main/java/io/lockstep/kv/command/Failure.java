@@ -368,6 +368,13 @@ public sealed interface Failure extends Result {
   /** The node at this position of an {@link ImportBatch} cannot be written, so none was. */
   record ImportRefused(int node, ImportState state) implements Failure {}
 
+  /**
+   * A step of {@link Command.EditNodes} has failed, so none has an effect.
+   *
+   * @param error {@link TreeError#NO_CHILDREN_FOR_EPHEMERALS} also if the node itself is ephemeral
+   */
+  record EditRefused(TreeError error) implements Failure {}
+
   /** The minimum {@code lower} would be greater than the corresponding maximum. */
   record LimitsContradict(Limit lower) implements Failure {}
 

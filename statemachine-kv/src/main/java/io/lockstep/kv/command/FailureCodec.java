@@ -1,5 +1,7 @@
 package io.lockstep.kv.command;
 
+import static io.lockstep.kv.command.TreeCodec.EDIT_REFUSED;
+
 import io.lockstep.kv.command.Failure.AccessHasChanged;
 import io.lockstep.kv.command.Failure.AccessNameNotFound;
 import io.lockstep.kv.command.Failure.AmbiguousToken;
@@ -107,6 +109,7 @@ final class FailureCodec {
       case RevisionUnreadable(long revision, long oldest, long present) ->
           out.u8(97).varint(revision).varint(oldest).varint(present);
       case Failure.OfPrimitives ids -> IdResultCodec.write(out, ids);
+      case Failure.EditRefused refused -> TreeCodec.write(out, refused);
       case Failure.ImportRefused refused -> ImportCodec.write(out, refused);
       case Failure.SessionRefused refused -> TreeCodec.write(out, refused);
       case Failure.OfShards shards -> ShardCodec.write(out, shards);
@@ -212,7 +215,7 @@ final class FailureCodec {
       case 59 -> new LimitsContradict(LimitsCodec.readLimit(in));
       case 96 -> new LeaseExists(FieldCodec.leaseId(in));
       case 97 -> new RevisionUnreadable(in.varint(), in.varint(), in.varint());
-      case TreeCodec.REFUSED, ImportCodec.REFUSED -> TreeCodec.readRefusal(tag, in);
+      case TreeCodec.REFUSED, EDIT_REFUSED, ImportCodec.REFUSED -> TreeCodec.readRefusal(tag, in);
       case 200 -> new Failure.TooMuchWork();
       case 201 -> new Failure.ExpiryBacklog();
       case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185, 186 ->

@@ -13,6 +13,9 @@ public record Identity(String scheme, String id) {
   public static final String IP = "ip";
   public static final String X509 = "x509";
 
+  /** A principal of Kerberos, or a user of DIGEST-MD5. It needs {@link Level#SIXTH}. */
+  public static final String SASL = "sasl";
+
   /** In a request, this scheme stands for the identities that the connection has proved. */
   public static final String AUTH = "auth";
 

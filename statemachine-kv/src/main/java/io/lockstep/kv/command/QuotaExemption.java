@@ -39,6 +39,9 @@ public enum QuotaExemption {
     if (result instanceof Result.TxnDone done) {
       return done.results().stream().anyMatch(QuotaExemption::hasDeleted);
     }
+    if (result instanceof TreeResult.Edited(int steps)) {
+      return steps > 0;
+    }
     if (result instanceof TreeResult.Written written) {
       return written.outcomes().stream().anyMatch(WriteOutcome.Applied.class::isInstance);
     }

@@ -1,5 +1,6 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
 /**
@@ -22,5 +23,17 @@ public record RestoreBatch(
   public RestoreBatch {
     identities = List.copyOf(identities);
     nodes = List.copyOf(nodes);
+  }
+
+  /** Whether a node has more data than {@link Level#FIFTH} allows. */
+  boolean hasLargeData() {
+    for (ZnodeRestore node : nodes) {
+      ZnodeRestore.Content content = node.content();
+      Bytes data = content == null ? null : content.data();
+      if (data != null && data.length() > TreeLimits.DATA_BYTES_MAX) {
+        return true;
+      }
+    }
+    return false;
   }
 }

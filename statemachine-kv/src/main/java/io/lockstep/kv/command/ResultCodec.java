@@ -142,6 +142,7 @@ public final class ResultCodec {
           ShardCodec.readSuccess(tag, in);
       case TreeCodec.CONNECTED, TreeCodec.WRITTEN, TreeCodec.REMOVED ->
           TreeCodec.readResult(tag, in);
+      case TreeCodec.EDITED, TreeCodec.PART_ADDED -> TreeCodec.readResult(tag, in);
       case ImportCodec.IMPORTED -> ImportCodec.readResult(in);
       default -> FailureCodec.read(tag, in);
     };

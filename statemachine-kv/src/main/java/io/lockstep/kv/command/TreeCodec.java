@@ -1,6 +1,8 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.CloseSession;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.OpenSession;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.ResumeSession;
@@ -28,10 +30,15 @@ public final class TreeCodec {
 
   static final int REMOVE = 156;
   static final int REVERT = 157;
+  static final int EDIT = 158;
+  static final int PART = 159;
   static final int CONNECTED = 240;
   static final int WRITTEN = 241;
   static final int REFUSED = 242;
   static final int REMOVED = 246;
+  static final int EDITED = 247;
+  static final int PART_ADDED = 248;
+  static final int EDIT_REFUSED = 249;
 
   private static final List<TreeError> ERRORS = List.of(TreeError.values());
   private static final List<SessionRefusal> REFUSALS = List.of(SessionRefusal.values());
@@ -50,14 +57,21 @@ public final class TreeCodec {
       case RemoveSession(long session) -> out.u8(REMOVE).i64(session);
       case Command.ImportNodes(ImportBatch nodes) -> ImportCodec.write(out, nodes);
       case RevertNodes(RestoreBatch revert) -> ZnodeRevertCodec.write(out.u8(REVERT), revert);
+      case AddPart part ->
+          out.u8(PART)
+              .i64(part.id())
+              .varint(part.totalBytes())
+              .varint(part.offset())
+              .bytes(part.bytes());
+      case EditNodes edit -> {
+        writeIdentities(out.u8(EDIT).text(edit.path()).text(edit.address()), edit.identities());
+        writeSteps(out.i64(edit.seenRevision()), edit.write());
+      }
       case WriteTree tree -> {
         out.u8(WRITE).varint(tree.session()).varint(tree.connection()).varint(tree.sequence());
         writeIdentities(out, tree.identities());
         out.varint(tree.writes().size());
-        for (TreeWrite write : tree.writes()) {
-          out.varint(write.steps().size());
-          write.steps().forEach(step -> writeStep(out, step));
-        }
+        tree.writes().forEach(write -> writeSteps(out, write));
       }
     }
   }
@@ -72,8 +86,27 @@ public final class TreeCodec {
           new WriteTree(in.varint(), in.varint(), in.varint(), identities(in), writes(in));
       case REMOVE -> new RemoveSession(in.i64());
       case REVERT -> ZnodeRevertCodec.read(in);
+      case EDIT ->
+          new EditNodes(text(in), FieldCodec.text(in), identities(in), in.i64(), steps(in));
+      case PART -> part(in);
       default -> throw new Malformed("unknown command " + tag);
     };
+  }
+
+  private static AddPart part(ByteReader in) {
+    long id = in.i64();
+    int total = (int) FieldCodec.number(in, AddPart.TOTAL_BYTES_MAX);
+    int offset = (int) FieldCodec.number(in, total);
+    return new AddPart(id, total, offset, FieldCodec.bytes(in, total - offset));
+  }
+
+  private static void writeSteps(ByteWriter out, TreeWrite write) {
+    out.varint(write.steps().size());
+    write.steps().forEach(step -> writeStep(out, step));
+  }
+
+  private static TreeWrite steps(ByteReader in) {
+    return new TreeWrite(list(in, ANY, TreeCodec::step));
   }
 
   static void writeIdentities(ByteWriter out, List<Identity> identities) {
@@ -90,8 +123,7 @@ public final class TreeCodec {
   }
 
   private static List<TreeWrite> writes(ByteReader in) {
-    List<TreeWrite> writes =
-        list(in, TreeLimits.WRITES_MAX, one -> new TreeWrite(list(one, ANY, TreeCodec::step)));
+    List<TreeWrite> writes = list(in, TreeLimits.WRITES_MAX, TreeCodec::steps);
     if (writes.isEmpty()) {
       throw new Malformed("the list of writes is empty");
     }
@@ -131,6 +163,8 @@ public final class TreeCodec {
           out.u8(CONNECTED).varint(session).varint(connection).varint(timeout);
       case TreeResult.Removed(long session, long expiresIn, int ephemerals) ->
           out.u8(REMOVED).varint(session).varint(expiresIn).varint(ephemerals);
+      case TreeResult.Edited(int steps) -> out.u8(EDITED).varint(steps);
+      case TreeResult.PartAdded(boolean isAdded) -> out.u8(PART_ADDED).bool(isAdded);
       case TreeResult.Imported imported -> ImportCodec.write(out, imported);
       case TreeResult.Written(List<WriteOutcome> outcomes) -> {
         out.u8(WRITTEN).varint(outcomes.size());
@@ -141,6 +175,10 @@ public final class TreeCodec {
 
   static void write(ByteWriter out, Failure.SessionRefused refused) {
     out.u8(REFUSED).u8(Fields.code(REFUSALS, refused.reason()));
+  }
+
+  static void write(ByteWriter out, Failure.EditRefused refused) {
+    out.u8(EDIT_REFUSED).u8(Fields.code(ERRORS, refused.error()));
   }
 
   /** The form in which a session stores the result of its latest command. */
@@ -159,18 +197,22 @@ public final class TreeCodec {
   }
 
   static TreeResult readResult(int tag, ByteReader in) {
-    if (tag == REMOVED) {
-      return new TreeResult.Removed(in.varint(), in.varint(), (int) FieldCodec.number(in, ANY));
-    }
-    return tag == CONNECTED
-        ? new TreeResult.Connected(in.varint(), in.varint(), timeout(in))
-        : new TreeResult.Written(list(in, TreeLimits.WRITES_MAX, TreeCodec::outcome));
+    return switch (tag) {
+      case REMOVED ->
+          new TreeResult.Removed(in.varint(), in.varint(), (int) FieldCodec.number(in, ANY));
+      case CONNECTED -> new TreeResult.Connected(in.varint(), in.varint(), timeout(in));
+      case EDITED -> new TreeResult.Edited((int) FieldCodec.number(in, ANY));
+      case PART_ADDED -> new TreeResult.PartAdded(in.bool());
+      default -> new TreeResult.Written(list(in, TreeLimits.WRITES_MAX, TreeCodec::outcome));
+    };
   }
 
   static Failure readRefusal(int tag, ByteReader in) {
-    return tag == ImportCodec.REFUSED
-        ? ImportCodec.readRefusal(in)
-        : new Failure.SessionRefused(Fields.constant(REFUSALS, in));
+    return switch (tag) {
+      case ImportCodec.REFUSED -> ImportCodec.readRefusal(in);
+      case EDIT_REFUSED -> new Failure.EditRefused(Fields.constant(ERRORS, in));
+      default -> new Failure.SessionRefused(Fields.constant(REFUSALS, in));
+    };
   }
 
   private static void writeOutcome(ByteWriter out, WriteOutcome outcome) {

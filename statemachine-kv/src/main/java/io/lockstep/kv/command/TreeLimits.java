@@ -5,7 +5,14 @@ public final class TreeLimits {
   /** In UTF-8, with the sequence number. */
   public static final int PATH_BYTES_MAX = 16 << 10;
 
+  /** The data of a node below {@link Level#SIXTH}, and the default limit of a member. */
   public static final int DATA_BYTES_MAX = 1 << 20;
+
+  /** The data of a node from {@link Level#SIXTH} on. */
+  public static final int LARGE_DATA_BYTES_MAX = 16 << 20;
+
+  /** The paths of one write together, so that its result fits into a message between members. */
+  public static final int WRITE_PATH_BYTES_MAX = 2 << 20;
 
   /** The steps of one write. A command takes no further write that would exceed this sum. */
   public static final int STEPS_MAX = 20_000;
@@ -41,6 +48,10 @@ public final class TreeLimits {
   public static final long CHILDLESS_MILLIS = 2_000;
 
   private TreeLimits() {}
+
+  public static int dataBytesMax(int level) {
+    return level >= Level.SIXTH ? LARGE_DATA_BYTES_MAX : DATA_BYTES_MAX;
+  }
 
   /** From {@link Level#SIXTH} on, new sessions may take this much beyond the cluster's quota. */
   public static long sessionRoomBytes(long quotaBytes) {

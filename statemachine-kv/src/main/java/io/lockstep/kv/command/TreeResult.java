@@ -22,6 +22,12 @@ public sealed interface TreeResult extends Result.OfTree {
   /** The tree has all nodes of the import. The command has written those that were missing. */
   record Imported(int written) implements TreeResult {}
 
+  /** All steps of an edit have taken effect. */
+  record Edited(int steps) implements TreeResult {}
+
+  /** Unless the part is added, its request has no effect: it has no room, or lacks a part. */
+  record PartAdded(boolean isAdded) implements TreeResult {}
+
   /**
    * The outcomes of the first writes of a command, at least of one. The writes behind them have had
    * no effect: submit them again.

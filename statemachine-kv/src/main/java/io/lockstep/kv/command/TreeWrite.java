@@ -1,5 +1,6 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
 /**
@@ -18,5 +19,17 @@ public record TreeWrite(List<TreeStep> steps) {
   /** Whether each step deletes or checks a node. */
   public boolean onlyRemoves() {
     return steps.stream().allMatch(TreeStep::addsNothing);
+  }
+
+  /** Whether the number of steps and the length of their paths are within {@link TreeLimits}. */
+  public boolean isWithinLimits() {
+    long characters = 0;
+    for (TreeStep step : steps) {
+      characters += step.path().length();
+    }
+    return steps.size() <= TreeLimits.STEPS_MAX
+        && (characters <= TreeLimits.WRITE_PATH_BYTES_MAX / 3
+            || steps.stream().mapToLong(step -> Bytes.utf8(step.path()).length()).sum()
+                <= TreeLimits.WRITE_PATH_BYTES_MAX);
   }
 }

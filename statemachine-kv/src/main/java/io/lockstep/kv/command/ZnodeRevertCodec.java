@@ -49,7 +49,7 @@ final class ZnodeRevertCodec {
 
   private static ZnodeRestore.Content content(ByteReader in) {
     Bytes data = TreeCodec.data(in);
-    if (data != null && data.length() > TreeLimits.DATA_BYTES_MAX) {
+    if (data != null && data.length() > TreeLimits.LARGE_DATA_BYTES_MAX) {
       throw new Malformed("the data of a node has " + data.length() + " bytes");
     }
     return new ZnodeRestore.Content(

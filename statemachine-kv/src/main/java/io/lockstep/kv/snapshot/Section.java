@@ -18,6 +18,7 @@ import io.lockstep.kv.primitive.RequestTableCodec;
 import io.lockstep.kv.primitive.SequenceFenceTableCodec;
 import io.lockstep.kv.primitive.WorkerTableCodec;
 import io.lockstep.kv.shard.ShardTableCodec;
+import io.lockstep.kv.tree.PartialRequests;
 import io.lockstep.kv.tree.TreeTableCodec;
 import io.lockstep.kv.watch.EventLogCodec;
 import io.lockstep.kv.watch.RevisionClock;
@@ -162,7 +163,14 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.FIFTH,
               (state, out) -> TreeTableCodec.write(out, state.tree()),
-              (in, state) -> state.tree = TreeTableCodec.read(in)));
+              (in, state) -> state.tree = TreeTableCodec.read(in)),
+          new Section(
+              23,
+              "parts of large requests",
+              1,
+              Level.SIXTH,
+              (state, out) -> state.tree().partials().write(out),
+              (in, state) -> state.tree = state.tree.with(PartialRequests.read(in))));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

@@ -2,6 +2,7 @@ package io.lockstep.kv.tree;
 
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.work.WorkMeter;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The valid ACL of a node. Immutable. Children do not inherit it. */
@@ -24,6 +26,9 @@ public final class Acl {
   static final Acl READ_ONLY = new Acl(List.of(new AclEntry(AclEntry.READ, Identity.ANYONE)));
 
   private static final long ENTRY_BYTES = 120;
+
+  /** A name without a realm, or {@code name/host@REALM} with an optional host. */
+  private static final Pattern SASL_NAME = Pattern.compile("[^@]*|[^/@]*(/[^/@]*)?@[^/@]*");
 
   /** The work to parse the address of a client. */
   private static final int ADDRESS_VISITS = 10;
@@ -91,7 +96,7 @@ public final class Acl {
    * identity that the client has proved.
    */
   public static @Nullable Acl requested(
-      List<AclEntry> entries, List<Identity> identities, WorkMeter meter) {
+      List<AclEntry> entries, List<Identity> identities, int level, WorkMeter meter) {
     if (entries.equals(OPEN.entries)) {
       return OPEN;
     }
@@ -107,8 +112,8 @@ public final class Acl {
       }
       List<Identity> named =
           entry.identity().scheme().equals(Identity.AUTH)
-              ? ofSchemeAuth(identities)
-              : isValid(entry.identity()) ? List.of(entry.identity()) : List.of();
+              ? ofSchemeAuth(identities).stream().filter(one -> isServed(one, level)).toList()
+              : isValid(entry.identity(), level) ? List.of(entry.identity()) : List.of();
       if (named.isEmpty() || result.size() + named.size() > TreeLimits.ACL_ENTRIES_MAX) {
         return null;
       }
@@ -135,7 +140,7 @@ public final class Acl {
   }
 
   /** The ACL with exactly these entries, as a node has had it; null if no node can have it. */
-  public static @Nullable Acl stored(List<AclEntry> entries, WorkMeter meter) {
+  public static @Nullable Acl stored(List<AclEntry> entries, int level, WorkMeter meter) {
     if (entries.isEmpty() || entries.size() > TreeLimits.ACL_ENTRIES_MAX) {
       return null;
     }
@@ -143,7 +148,7 @@ public final class Acl {
       meter.visit(10L + entry.identity().id().length() / 8);
       // The identities that have replaced the scheme auth can have any form.
       Identity named = entry.identity();
-      if (!(isProved(named) ? fits(named.id()) : isValid(named))) {
+      if (!(isProved(named) && isServed(named, level) ? fits(named.id()) : isValid(named, level))) {
         return null;
       }
     }
@@ -155,10 +160,16 @@ public final class Acl {
   }
 
   private static boolean isProved(Identity identity) {
-    return identity.scheme().equals(Identity.DIGEST) || identity.scheme().equals(Identity.X509);
+    return identity.scheme().equals(Identity.DIGEST)
+        || identity.scheme().equals(Identity.X509)
+        || identity.scheme().equals(Identity.SASL);
   }
 
-  private static boolean isValid(Identity identity) {
+  private static boolean isServed(Identity identity, int level) {
+    return level >= Level.SIXTH || !identity.scheme().equals(Identity.SASL);
+  }
+
+  private static boolean isValid(Identity identity, int level) {
     String id = identity.id();
     return fits(id)
         && switch (identity.scheme()) {
@@ -166,6 +177,7 @@ public final class Acl {
           case Identity.DIGEST -> hasTwoParts(id);
           case Identity.IP -> IpRange.parse(id) != null;
           case Identity.X509 -> SubjectNames.isValid(id);
+          case Identity.SASL -> isServed(identity, level) && SASL_NAME.matcher(id).matches();
           default -> false;
         };
   }

@@ -15,9 +15,15 @@ public final class ChildCursor {
    * @param after the cursor begins after this name; null for the first child
    */
   public ChildCursor(Tree tree, String path, @Nullable String after) {
+    this(tree, path, "", after);
+  }
+
+  /** A cursor over the children whose names begin with {@code start}. */
+  public ChildCursor(Tree tree, String path, String start, @Nullable String after) {
     String range = (path.equals(ZnodePaths.ROOT) ? path : path + '/') + '\0';
-    prefix = Bytes.utf8(range);
-    nodes = tree.nodes().cursor(after == null ? prefix : Bytes.utf8(range + after + '\0'));
+    prefix = Bytes.utf8(range + start);
+    Bytes next = after == null ? prefix : Bytes.utf8(range + after + '\0');
+    nodes = tree.nodes().cursor(next.compareTo(prefix) < 0 ? prefix : next);
   }
 
   /** The next child; null after the last. */

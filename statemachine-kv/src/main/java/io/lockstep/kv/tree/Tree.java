@@ -23,7 +23,8 @@ public final class Tree {
           OrderedMap.natural((_, session) -> session.digest()),
           OrderedMap.natural((_, _) -> 0),
           0,
-          0);
+          0,
+          PartialRequests.NONE);
 
   /** The tree of a cluster that has never used it: the nodes of a new ZooKeeper. */
   public static final Tree INITIAL =
@@ -62,18 +63,21 @@ public final class Tree {
   private final OrderedMap<Due, Boolean> due;
   private final int ephemerals;
   private final long dataBytes;
+  private final PartialRequests partials;
 
   private Tree(
       OrderedMap<Bytes, Znode> nodes,
       OrderedMap<Long, Session> sessions,
       OrderedMap<Due, Boolean> due,
       int ephemerals,
-      long dataBytes) {
+      long dataBytes,
+      PartialRequests partials) {
     this.nodes = nodes;
     this.sessions = sessions;
     this.due = due;
     this.ephemerals = ephemerals;
     this.dataBytes = dataBytes;
+    this.partials = partials;
   }
 
   private static Znode builtIn(String path, int children, Acl acl, int aversion) {
@@ -149,6 +153,11 @@ public final class Tree {
     return nodes;
   }
 
+  /** The number of nodes without those that exist from the start. */
+  public int ownNodes() {
+    return nodes.size() - INITIAL.nodes.size();
+  }
+
   public Totals totals() {
     return new Totals(nodes.size(), ephemerals, sessions.size(), dataBytes);
   }
@@ -170,14 +179,25 @@ public final class Tree {
     return nodes.require(ZnodePaths.keyOf(ZnodePaths.parentOf(path)));
   }
 
+  public PartialRequests partials() {
+    return partials;
+  }
+
+  public Tree with(PartialRequests changed) {
+    return changed.isEmpty() && partials.isEmpty()
+        ? this
+        : new Tree(nodes, sessions, due, ephemerals, dataBytes, changed);
+  }
+
   /** Adds or replaces a session. */
   public Tree with(Session session) {
-    return new Tree(nodes, sessions.put(session.id(), session), due, ephemerals, dataBytes);
+    return new Tree(
+        nodes, sessions.put(session.id(), session), due, ephemerals, dataBytes, partials);
   }
 
   /** Removes a session, whose nodes must be gone. */
   public Tree withoutSession(long id) {
-    return new Tree(nodes, sessions.remove(id), due, ephemerals, dataBytes);
+    return new Tree(nodes, sessions.remove(id), due, ephemerals, dataBytes, partials);
   }
 
   /** Adds a new node below {@code parent}. */
@@ -200,7 +220,8 @@ public final class Tree {
                 : sessions.put(owner.id(), owner.withoutEphemeral(child.path())),
             dueWithout(child),
             owner == null ? ephemerals : ephemerals - 1,
-            dataBytes - dataBytesOf(child))
+            dataBytes - dataBytesOf(child),
+            partials)
         .replace(parent, parent.withoutChild(zxid, now));
   }
 
@@ -211,7 +232,8 @@ public final class Tree {
         sessions,
         before.dueMillis() == after.dueMillis() ? due : dueWith(dueWithout(before), after),
         ephemerals,
-        dataBytes - before.dataLength() + after.dataLength());
+        dataBytes - before.dataLength() + after.dataLength(),
+        partials);
   }
 
   /** Adds a node, and leaves its parent as it is. */
@@ -222,7 +244,8 @@ public final class Tree {
         owner == null ? sessions : sessions.put(owner.id(), owner.withEphemeral(node.path())),
         dueWith(due, node),
         owner == null ? ephemerals : ephemerals + 1,
-        dataBytes + dataBytesOf(node));
+        dataBytes + dataBytesOf(node),
+        partials);
   }
 
   private static long dataBytesOf(Znode node) {
@@ -255,12 +278,13 @@ public final class Tree {
         tree = tree.replace(node, node.renumbered(zxid -> zxid > committed ? first : zxid));
       }
     }
-    return new Tree(tree.nodes, BLANK.sessions, tree.due, 0, tree.dataBytes);
+    return new Tree(tree.nodes, BLANK.sessions, tree.due, 0, tree.dataBytes, PartialRequests.NONE);
   }
 
   /** Whether this tree equals {@link #INITIAL}. The hash and snapshots then leave it out. */
   public boolean isUnused() {
     return sessions.isEmpty()
+        && partials.isEmpty()
         && nodes.size() == INITIAL.nodes.size()
         && nodes.digest() == INITIAL.nodes.digest();
   }
@@ -271,6 +295,6 @@ public final class Tree {
   }
 
   public long digest() {
-    return new Digest(nodes.digest()).add(sessions.digest()).value();
+    return partials.addTo(new Digest(nodes.digest()).add(sessions.digest())).value();
   }
 }

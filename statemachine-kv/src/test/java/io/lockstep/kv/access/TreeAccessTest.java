@@ -9,6 +9,7 @@ import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
@@ -36,7 +37,8 @@ class TreeAccessTest {
   private static final Acl OF_BOB = acl(new AclEntry(AclEntry.ALL, BOB));
 
   private static Acl acl(AclEntry... entries) {
-    return Objects.requireNonNull(Acl.requested(List.of(entries), List.of(), new WorkMeter()));
+    return Objects.requireNonNull(
+        Acl.requested(List.of(entries), List.of(), Level.NEWEST, new WorkMeter()));
   }
 
   private static Permission subtree(String path, boolean read, boolean write, boolean admin) {

@@ -207,6 +207,9 @@ class ResultCodecTest {
           new Failure.SessionRefused(SessionRefusal.MOVED),
           new TreeResult.Removed(7, 9_000, 3),
           new TreeResult.Imported(1_000),
+          new TreeResult.Edited(3),
+          new TreeResult.PartAdded(true),
+          new Failure.EditRefused(TreeError.NOT_EMPTY),
           new Failure.ImportRefused(999, ImportState.FUTURE_ZXID),
           new TreeResult.Connected(7, 2, 30_000),
           new TreeResult.Written(

@@ -4,11 +4,13 @@ import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
 import io.lockstep.kv.command.Command.LockAcquire;
@@ -138,6 +140,9 @@ public final class KvModel {
   }
 
   private Result execute(Command command) {
+    if (level < 6 && (command instanceof EditNodes || command instanceof AddPart)) {
+      return new LevelTooLow(6);
+    }
     if (level < 5 && ModelSessions.isUsedBy(command)) {
       return new LevelTooLow(5);
     }

@@ -1,6 +1,7 @@
 package io.lockstep.kv.model;
 
 import io.lockstep.kv.command.ImportedNode;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.ZnodeKind;
 import io.lockstep.kv.work.WorkMeter;
@@ -31,7 +32,8 @@ final class ModelNode implements Cloneable {
   static ModelNode of(ImportedNode from) {
     ModelNode node = new ModelNode();
     node.data = from.data();
-    node.acl = Objects.requireNonNull(Acl.requested(from.acl(), List.of(), new WorkMeter()));
+    node.acl =
+        Objects.requireNonNull(Acl.requested(from.acl(), List.of(), Level.NEWEST, new WorkMeter()));
     node.czxid = from.czxid();
     node.mzxid = from.mzxid();
     node.pzxid = from.pzxid();

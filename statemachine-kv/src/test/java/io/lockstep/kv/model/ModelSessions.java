@@ -1,6 +1,8 @@
 package io.lockstep.kv.model;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.AddPart;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RevertNodes;
@@ -82,6 +84,9 @@ final class ModelSessions {
         }
         yield refusal == null ? new Result.Done() : refusal;
       }
+      case EditNodes c -> ModelEdits.apply(model, c);
+      // The generator sends no first part. ContractLargeRequestsTest has whole requests.
+      case AddPart _ -> new TreeResult.PartAdded(false);
       case RemoveSession c -> remove(c.session());
       case ImportNodes c -> new ModelImports(model, model.tree).apply(c.batch());
       case RevertNodes(RestoreBatch c) -> model.tree.revert(c);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Identity;
@@ -65,8 +66,8 @@ final class ModelTree {
   List<Identity> identities = List.of();
   private @Nullable Session writer;
 
-  /** The address of the client whose revert is applied; otherwise empty. */
-  private String reverter = "";
+  /** The address of the client without a session; otherwise empty. */
+  private String editor = "";
 
   ModelTree(KvModel model) {
     this.model = model;
@@ -157,9 +158,9 @@ final class ModelTree {
     var answers = List.copyOf(model.answers.all);
     identities = command.identities();
     writer = null;
-    reverter = command.address();
+    editor = command.address();
     Result.Reverted totals = restoreAll(command);
-    reverter = "";
+    editor = "";
     if (totals.created() + totals.updated() == 0) {
       return totals;
     }
@@ -175,6 +176,17 @@ final class ModelTree {
     model.answers.all.addAll(answers);
     model.history.discardOpenEvents();
     return refusal;
+  }
+
+  void edit(EditNodes command, TreeStep step) {
+    identities = command.identities();
+    writer = null;
+    editor = command.address();
+    try {
+      apply(step);
+    } finally {
+      editor = "";
+    }
   }
 
   private Result.Reverted restoreAll(RestoreBatch command) {
@@ -309,6 +321,7 @@ final class ModelTree {
 
   private StepResult create(TreeStep.Create create) {
     int flags = create.flags();
+    require(writer != null || flags != 1 && flags != 3, TreeError.BAD_ARGUMENTS);
     boolean ttlFits = flags >= 5 ? create.ttlMillis() > 0 : create.ttlMillis() < 0;
     require(flags <= 6 && ttlFits && hasParent(create.path()), TreeError.BAD_ARGUMENTS);
     ModelNode node = new ModelNode();
@@ -401,7 +414,7 @@ final class ModelTree {
 
   private void report(ZnodeChange change, String path, Acl acl, Acl parent, @Nullable Znode old) {
     long session = writer == null ? 0 : writer.lease.index();
-    String address = writer == null ? reverter : writer.address;
+    String address = writer == null ? editor : writer.address;
     boolean repeats = parent.equals(model.history.lastParentAcl());
     model.history.node(
         new ZnodeEvent(
@@ -426,6 +439,7 @@ final class ModelTree {
           switch (id.scheme()) {
             case "auth" -> identities.stream().filter(one -> !one.scheme().equals("ip")).toList();
             case "ip", "x509" -> List.of(id);
+            case "sasl" -> model.level >= 6 ? List.of(id) : List.of();
             case "world" -> id.id().equals("anyone") ? List.of(id) : List.of();
             case "digest" -> id.id().split(":", 0).length == 2 ? List.of(id) : List.of();
             default -> List.of();
@@ -433,7 +447,8 @@ final class ModelTree {
       require(!named.isEmpty(), TreeError.INVALID_ACL);
       named.forEach(one -> entries.add(new AclEntry(entry.rights(), one)));
     }
-    Acl acl = Objects.requireNonNull(Acl.requested(requested, identities, new WorkMeter()));
+    Acl acl =
+        Objects.requireNonNull(Acl.requested(requested, identities, model.level, new WorkMeter()));
     assertEquals(entries, acl.entries());
     return acl;
   }

@@ -586,4 +586,9 @@ public final class CommandGenerator {
   private boolean invalid() {
     return random.nextInt(100) < profile.invalidPercent();
   }
+
+  /** Leaves out the commands of the tree that need a higher level. */
+  public void withTreeUpToLevel(int level) {
+    tree.upToLevel(level);
+  }
 }

@@ -2,12 +2,15 @@ package io.lockstep.kv.random;
 
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.AddPart;
+import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.ImportBatch;
 import io.lockstep.kv.command.ImportedNode;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.RestoreBatch;
 import io.lockstep.kv.command.Result;
@@ -26,7 +29,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Generates the commands of ZooKeeper's clients, on few paths. They need the fifth level. */
+/** Generates the commands of ZooKeeper's clients, on few paths. They need level 5 or 6. */
 public final class TreeGenerator {
   private static final List<String> NAMES = List.of("/a", "/b", "/a-b");
   private static final List<String> ODD_PATHS =
@@ -66,9 +69,14 @@ public final class TreeGenerator {
   private final List<String> created = new ArrayList<>(NAMES);
 
   private long revision = 1;
+  private int level = Level.NEWEST;
 
   public TreeGenerator(SplittableRandom random) {
     this.random = random;
+  }
+
+  void upToLevel(int highest) {
+    level = highest;
   }
 
   public Command next() {
@@ -108,6 +116,12 @@ public final class TreeGenerator {
               "10.0.0.1",
               identities,
               Stream.generate(this::imported).limit(random.nextInt(4)).toList()));
+    }
+    if (kind < 42 && level >= Level.SIXTH) {
+      return new EditNodes("/", "10.0.0.8", identities, recentRevision(), write());
+    }
+    if (kind == 42 && level >= Level.SIXTH) {
+      return new AddPart(kind, 100, 7, Bytes.utf8("part"));
     }
     List<TreeWrite> writes = Stream.generate(this::write).limit(random.nextInt(1, 5)).toList();
     return new Command.WriteTree(client.session(), client.connection(), identities, writes);

@@ -263,6 +263,7 @@ class ReleasedDataTest {
         usual.etcdProgressMillis(),
         new ZooKeeperPort(
             Address.parse("127.0.0.1:" + Ports.free()),
-            new SessionTimeouts(SessionTimeouts.DEFAULT.minMillis(), TeamTree.DAY_MILLIS)));
+            new SessionTimeouts(SessionTimeouts.DEFAULT.minMillis(), TeamTree.DAY_MILLIS)),
+        null);
   }
 }

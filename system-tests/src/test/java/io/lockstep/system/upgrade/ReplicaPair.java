@@ -55,6 +55,7 @@ final class ReplicaPair {
     if (release.level >= Level.FIFTH) {
       commands.withUndoInSteps().withHandOvers();
     }
+    commands.withTreeUpToLevel(release.level);
     hasShards = profile.shards();
     members = new MemberGenerator(new SplittableRandom(seed));
     name = "seed " + seed + " of " + profile;

@@ -86,9 +86,9 @@ public final class AuditTrail {
         });
   }
 
-  /** Reports a digest that names a user. {@code error} is 0 if it has proved that user. */
-  public void login(KvView view, String name, int error) {
-    write(OpCode.AUTH, json -> end(json.field("login", name), error, view.revision()));
+  /** Reports a login with SASL, or a digest that names a user. {@code error} is 0 for a success. */
+  public void login(KvView view, OpCode operation, String name, int error) {
+    write(operation, json -> end(json.field("login", name), error, view.revision()));
   }
 
   /** Reports that the client has ended its session, and with it its ephemeral nodes. */

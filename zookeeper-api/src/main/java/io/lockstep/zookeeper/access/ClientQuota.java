@@ -31,7 +31,7 @@ public final class ClientQuota {
     long rate = max(QuotaLimit.REQUESTS_PER_SECOND);
     return rate == Quota.UNLIMITED
         || request instanceof ClientRequest.Close
-        || request instanceof ClientRequest.Auth
+        || request instanceof ClientRequest.Login
         || request instanceof ClientRequest.Write write
             && write.write().onlyRemoves()
             && !quotas.isInDebt(user.name(), now())

@@ -1,6 +1,7 @@
 package io.lockstep.zookeeper.access;
 
 import io.lockstep.http.auth.Caller;
+import io.lockstep.http.auth.Login;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessToken;
@@ -9,6 +10,7 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.User;
 import io.lockstep.kv.tree.Session;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ public final class ClientUser {
   private Caller caller;
   private boolean isLoggedIn;
   private boolean isGuest;
+  private boolean hasBegunRequests;
 
   /**
    * Identifies a new connection.
@@ -46,10 +49,23 @@ public final class ClientUser {
   }
 
   /**
-   * Why the client may not stay connected; null if it may. While permissions are enforced, a client
-   * of a port with TLS needs no certificate, as in the HTTP API.
+   * Why the client may not stay connected; null if it may. A client can log in only after it has a
+   * session, so it needs no credentials before its first other request.
    */
   public @Nullable String refusal(KvView view) {
+    boolean mayStillLogIn = !hasBegunRequests && view.access().userCount() > 0;
+    return mayStillLogIn && lacksCredentials(view) ? null : refusalOfRequests(view);
+  }
+
+  /** Records a request that is no login. Returns whether it is the first. */
+  public boolean beginRequests() {
+    boolean isFirst = !hasBegunRequests;
+    hasBegunRequests = true;
+    return isFirst;
+  }
+
+  /** Why the client gets no answers; null if it gets them. */
+  public @Nullable String refusalOfRequests(KvView view) {
     if (certificate instanceof ClientIdentity.Refused(String reason)) {
       return reason;
     }
@@ -61,9 +77,26 @@ public final class ClientUser {
               + "' has ended: the token has expired or is revoked,"
               + " the password has changed, or the user is deleted";
     }
-    return certificate instanceof ClientIdentity.Anonymous && !isEnforced(view)
-        ? "it has sent no certificate. Create one: lockstep certs user NAME --ca CA --out DIR"
+    return lacksCredentials(view)
+        ? "it has sent no certificate. Create one: lockstep certs user NAME --ca CA --out DIR."
+            + " Or log in first, or set --zookeeper-client-auth want"
         : null;
+  }
+
+  /** As in the HTTP API, a user or enforced permissions replace a certificate. */
+  private boolean lacksCredentials(KvView view) {
+    return certificate instanceof ClientIdentity.Anonymous
+        && !isLoggedIn
+        && !isEnforced(view)
+        && port.rules().clientAuth() == PortRules.ClientAuth.NEED;
+  }
+
+  /** Runs a check within the limits on logins. Calls {@code then} on any thread. */
+  public void checkProof(
+      String account, BooleanSupplier proof, long deadlineNanos, Consumer<Login.Verdict> then) {
+    port.control
+        .passwordWorkers()
+        .check(Login.withProof(new Login.Origin(account, address), proof, deadlineNanos, then));
   }
 
   /** Checks the text {@code user:secret} in a current state. Calls {@code then} on any thread. */
@@ -139,7 +172,9 @@ public final class ClientUser {
   private boolean needsPlaceOfGuest(KvView view, long session) {
     String owner =
         view.tree().session(session) == null ? caller.principal().text() : ownerOf(view, session);
-    return isEnforced(view) && !view.treeAccess(owner, List.of()).hasAnyPermission();
+    boolean isStranger = owner.equals(Principal.ANONYMOUS.text());
+    return isStranger && lacksCredentials(view)
+        || isEnforced(view) && !view.treeAccess(owner, List.of()).hasAnyPermission();
   }
 
   private boolean isKnown(KvView view) {

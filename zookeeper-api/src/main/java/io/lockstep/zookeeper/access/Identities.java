@@ -9,7 +9,9 @@ import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.tree.ZnodePaths;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +21,20 @@ import java.util.stream.Stream;
 public final class Identities {
   private List<Identity> all = List.of();
   private List<Identity> forLog = List.of();
+
+  /** The digests of tokens, the oldest first. */
+  private final SequencedSet<Identity> ofTokens = new LinkedHashSet<>();
+
+  /** A client may replace its token for ever, so the digests of old tokens give way. */
+  public void makeRoomForToken(Identity digest) {
+    ofTokens.addLast(digest);
+    // A login adds the digest and the identity of its user.
+    while (ofTokens.size() > 1 && all.size() + 2 > TreeLimits.IDENTITIES_MAX) {
+      Identity oldest = ofTokens.removeFirst();
+      all = all.stream().filter(one -> !one.equals(oldest)).toList();
+      forLog = forLog.stream().filter(one -> !one.equals(oldest)).toList();
+    }
+  }
 
   /** The identities for reads. */
   public List<Identity> all() {

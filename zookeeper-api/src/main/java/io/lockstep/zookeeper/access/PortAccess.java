@@ -12,16 +12,23 @@ public final class PortAccess {
   final @Nullable AuditLog audit;
   final Guests guests = new Guests();
   final DigestLogins logins;
+  private final PortRules rules;
 
   /**
    * Uses the logins, quotas and refused requests of the HTTP API.
    *
    * @param audit null if the node has no audit log
    */
-  public PortAccess(Coordinator coordinator, AccessControl control, @Nullable AuditLog audit) {
+  public PortAccess(
+      Coordinator coordinator, AccessControl control, @Nullable AuditLog audit, PortRules rules) {
+    this.rules = rules;
     this.coordinator = coordinator;
     this.control = control;
     this.audit = audit;
     this.logins = new DigestLogins(control);
+  }
+
+  public PortRules rules() {
+    return rules;
   }
 }

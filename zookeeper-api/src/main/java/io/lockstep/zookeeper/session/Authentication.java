@@ -1,5 +1,6 @@
 package io.lockstep.zookeeper.session;
 
+import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.tree.TreeCaller;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Identity;
@@ -8,6 +9,7 @@ import io.lockstep.kv.command.TreeResult;
 import io.lockstep.zookeeper.access.AuditTrail;
 import io.lockstep.zookeeper.access.DigestLogins;
 import io.lockstep.zookeeper.wire.ErrorCodes;
+import io.lockstep.zookeeper.wire.OpCode;
 import org.jspecify.annotations.Nullable;
 
 /** Checks one digest of a connection. Later requests wait for the result. Owned by the loop. */
@@ -43,6 +45,9 @@ final class Authentication {
     this.access = connection.access;
     this.session = session.session();
     this.digest = TreeCaller.digestOf(credentials);
+    if (BearerToken.parse(credentials.substring(credentials.lastIndexOf(':') + 1)) != null) {
+      access.identities.makeRoomForToken(digest);
+    }
     access.user.check(
         view,
         credentials,
@@ -56,21 +61,20 @@ final class Authentication {
       case null -> Next.WAIT;
       case DigestLogins.NoUser _ -> acceptIf(access.identities.add(digest));
       case DigestLogins.Proved proved -> {
-        access.user.logIn(view, proved.caller());
-        access.quota.userHasChanged();
-        audit.login(view, access.user.name(), ErrorCodes.OK);
+        access.logIn(view, proved.caller(), session);
+        audit.login(view, OpCode.AUTH, access.user.name(), ErrorCodes.OK);
         Next next = acceptIf(access.identities.addLogin(access.user.name(), digest));
         yield next == Next.ACCEPT && !access.user.owns(view, session) ? Next.TAKE_SESSION : next;
       }
       case DigestLogins.Wrong(String user) -> {
-        audit.login(view, user, ErrorCodes.AUTH_FAILED);
+        audit.login(view, OpCode.AUTH, user, ErrorCodes.AUTH_FAILED);
         connection.log("has sent a wrong password or token for the user '" + user + "'");
         yield access.user.failsWithWrongSecret(view, user, session)
             ? Next.FAIL
             : acceptIf(access.identities.add(digest));
       }
       case DigestLogins.Unchecked(String user, String reason) -> {
-        audit.login(view, user, ErrorCodes.AUTH_FAILED);
+        audit.login(view, OpCode.AUTH, user, ErrorCodes.AUTH_FAILED);
         // A client gives up for good after AuthFailed, but it retries after a disconnection.
         connection.close("is disconnected, and must log in again: " + reason);
         yield Next.WAIT;

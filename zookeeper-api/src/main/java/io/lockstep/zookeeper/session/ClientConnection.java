@@ -261,9 +261,7 @@ public final class ClientConnection {
     if (open != null && takesRequests()) {
       readRequests(open);
       open.pipeline.advance();
-      if (pushesBack
-          && takesRequests()
-          && open.pipeline.queue.reserve(input.length(FrameReader.FRAME_BYTES_MAX))) {
+      if (pushesBack && takesRequests() && open.pipeline.queue.reserve(frameLength())) {
         wake();
       }
     }
@@ -280,6 +278,11 @@ public final class ClientConnection {
       wire.setReading(!input.hasBacklog());
       enforceTimes(shared.nanoTime());
     }
+  }
+
+  private int frameLength() throws BadFrame {
+    return input.length(
+        shared.parts.access().rules().frameBytesMax(shared.coordinator.view().level()));
   }
 
   private void readHello() throws BadFrame {
@@ -305,9 +308,7 @@ public final class ClientConnection {
   private void readRequests(Established open) throws BadFrame {
     long now = shared.nanoTime();
     for (int frames = 0; frames < STEP_FRAMES; frames++) {
-      pushesBack =
-          input.hasHeader()
-              && !open.pipeline.queue.reserve(input.length(FrameReader.FRAME_BYTES_MAX));
+      pushesBack = input.hasHeader() && !open.pipeline.queue.reserve(frameLength());
       if (pushesBack || !input.hasHeader()) {
         return;
       }

@@ -56,7 +56,7 @@ final class FourLetterWords {
     }
     String refusal =
         word.equals("envi")
-            ? connection.access.refusal(coordinator.view())
+            ? connection.access.user.refusalOfRequests(coordinator.view())
             : connection.access.refusalOfFigures(coordinator.view());
     if (refusal != null) {
       connection.log("gets no answer to " + word + ": " + refusal);
@@ -67,7 +67,7 @@ final class FourLetterWords {
   }
 
   private String answer(String word) {
-    String version = "Zookeeper version: " + VERSION + "\n";
+    String version = "Zookeeper version: " + version() + "\n";
     return switch (word) {
       case "srvr" -> version + summary();
       case "stat" ->
@@ -80,11 +80,15 @@ final class FourLetterWords {
       case "conf" -> configuration();
       default ->
           "Environment:\nzookeeper.version="
-              + VERSION
+              + version()
               + "\njava.version="
               + Runtime.version()
               + "\n";
     };
+  }
+
+  private String version() {
+    return VERSION + ", built on " + parts.process().buildTime();
   }
 
   private String summary() {
@@ -102,7 +106,7 @@ final class FourLetterWords {
   private String monitoring() {
     Tree.Totals totals = view.tree().totals();
     return lines(
-            "zk_version\t" + VERSION,
+            "zk_version\t" + version(),
             "zk_server_state\t" + mode(),
             "zk_avg_latency\t" + millisMean(),
             "zk_max_latency\t" + millisMax(),
@@ -116,6 +120,7 @@ final class FourLetterWords {
             "zk_ephemerals_count\t" + totals.ephemerals(),
             "zk_approximate_data_size\t" + totals.dataBytes(),
             "zk_global_sessions\t" + totals.sessions())
+        + lines(parts.process().lines().toArray(String[]::new))
         + (mode().equals("leader") ? followers() : "");
   }
 

@@ -96,7 +96,11 @@ final class Handshake implements Submitter.Listener {
     }
     Bytes hash = SessionAccess.hash("SHA-256", password);
     SessionOrigin origin =
-        new SessionOrigin(connection.peer.address(), shared.coordinator.self().text());
+        SessionOrigin.of(
+            connection.peer.address(),
+            shared.coordinator.self().text(),
+            connection.peer.certificate() != null,
+            shared.coordinator.view().level());
     Command command =
         hello.session() == 0
             ? new Command.OpenSession(timeoutMillis, hash, origin)

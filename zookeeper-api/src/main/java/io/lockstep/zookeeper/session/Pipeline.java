@@ -140,6 +140,9 @@ final class Pipeline {
       shared.endLongRead(connection);
       return false;
     }
+    if (!logins.permits(first)) {
+      return false;
+    }
     if (!admits(first)) {
       polls = true;
       return false;
@@ -166,10 +169,10 @@ final class Pipeline {
               view -> responder.answer(first, view.revision(), watchRequests.find(find, view)));
       case ClientRequest.RestoreWatches restore ->
           withState(first, true, view -> restore(first, restore, view));
-      case ClientRequest.Auth auth ->
+      case ClientRequest.Login login ->
           logins.serve(
               first,
-              auth,
+              login,
               action -> withState(first, false, action),
               () -> submit(List.of(TreeWrite.of())));
       case ClientRequest.Unsupported(int code) -> responder.refuse(first, code);
@@ -217,8 +220,8 @@ final class Pipeline {
     }
     if (applied.result() instanceof TreeResult.Written(List<WriteOutcome> outcomes)) {
       access.user.ownerMayHaveChanged(shared.coordinator.view(), session.session());
-      if (first.packet().request() instanceof ClientRequest.Auth) {
-        responder.answerLogin(first, outcomes.getFirst());
+      if (first.packet().request() instanceof ClientRequest.Login) {
+        logins.sessionTaken(first, outcomes.getFirst());
       } else {
         outcomes.forEach(this::answerWrite);
       }
@@ -355,6 +358,7 @@ final class Pipeline {
       return responder.answer(first, view.revision(), error);
     }
     if (isComplete) {
+      reply.report(audit);
       return responder.answer(view.revision(), reply.frame(first.packet().xid()));
     }
     longRead = reply;
@@ -372,6 +376,7 @@ final class Pipeline {
                 + " MiB, and gets an error");
       }
       longRead = null;
+      reply.report(audit);
       responder.answer(reply.view.revision(), reply.frame(first.packet().xid()));
       outbox.releaseEvents();
     }
@@ -389,7 +394,7 @@ final class Pipeline {
 
   private boolean restore(Waiting first, ClientRequest.RestoreWatches request, KvView view) {
     if (watchRequests.restore(request, view)) {
-      long zxid = WatchRequests.zxidOfReply(request, first.frameBytes(), view);
+      long zxid = WatchRequests.zxidOfReply(request, view);
       responder.answer(view.revision(), Replies.status(first.packet().xid(), zxid, ErrorCodes.OK));
     }
     connection.wake();

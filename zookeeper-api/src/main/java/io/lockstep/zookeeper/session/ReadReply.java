@@ -12,6 +12,7 @@ import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.tree.ZnodePaths;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.zookeeper.access.AuditTrail;
 import io.lockstep.zookeeper.wire.ClientRequest;
 import io.lockstep.zookeeper.wire.ClientRequest.ReadNode;
 import io.lockstep.zookeeper.wire.ErrorCodes;
@@ -51,6 +52,7 @@ final class ReadReply {
   private int names;
   private int work;
   private int error = ErrorCodes.OK;
+  private @Nullable String refusedPath;
 
   ReadReply(KvView view, ClientRequest.Read read, SessionAccess access, Session session) {
     this.view = view;
@@ -104,7 +106,13 @@ final class ReadReply {
       } else if (pages != null) {
         writePage(pages);
       } else if (steps.hasNext()) {
-        int refusal = write(steps.next(), true);
+        ReadNode next = steps.next();
+        int refusal = write(next, true);
+        if (refusal == TreeError.NO_AUTH.code()
+            && refusedPath == null
+            && access.in(view).roleAllows(TreeAccess.Action.READ, next.path())) {
+          refusedPath = next.path();
+        }
         if (refusal != ErrorCodes.OK) {
           out.failedStep(refusal);
         }
@@ -114,6 +122,13 @@ final class ReadReply {
       }
     }
     return false;
+  }
+
+  /** Reports the first step of a {@code multiRead} that an ACL has refused. */
+  void report(AuditTrail audit) {
+    if (refusedPath != null) {
+      audit.readRefused(view, OpCode.MULTI_READ, TreeAccess.Action.READ.need(refusedPath));
+    }
   }
 
   boolean isLarge() {

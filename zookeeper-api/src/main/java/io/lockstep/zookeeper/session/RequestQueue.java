@@ -1,5 +1,6 @@
 package io.lockstep.zookeeper.session;
 
+import io.lockstep.zookeeper.wire.FrameReader;
 import io.lockstep.zookeeper.wire.OpCode;
 import io.lockstep.zookeeper.wire.Packet;
 import java.util.ArrayDeque;
@@ -28,8 +29,7 @@ final class RequestQueue implements Iterable<RequestQueue.Waiting> {
     private long weight() {
       return REQUEST_BYTES
           + Math.min(
-              2L * frameBytes + (long) ITEM_BYTES * packet.items(),
-              (long) EXPANSION_MAX * frameBytes);
+              2L * frameBytes + (long) ITEM_BYTES * packet.items(), parsedBytesMax(frameBytes));
     }
   }
 
@@ -45,10 +45,16 @@ final class RequestQueue implements Iterable<RequestQueue.Waiting> {
     this.parts = parts;
   }
 
+  /** The parser limits the items, so bytes beyond the default size are only data. */
+  private static long parsedBytesMax(int length) {
+    long usual = Math.min(length, FrameReader.FRAME_BYTES_MAX);
+    return EXPANSION_MAX * usual + 3 * (length - usual);
+  }
+
   /** Reserves the memory for the next frame, unless it has it. Returns false if it must wait. */
   boolean reserve(int length) {
     if (frameBytes == 0 && requests.size() < REQUESTS_MAX && bytes < BYTES_MAX) {
-      long wanted = REQUEST_BYTES + (long) EXPANSION_MAX * length;
+      long wanted = REQUEST_BYTES + parsedBytesMax(length);
       frameBytes = resize(bytes + wanted) ? wanted : 0;
     }
     return frameBytes > 0;

@@ -1,7 +1,5 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.kv.command.TreeError;
-import io.lockstep.kv.command.WriteOutcome;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.zookeeper.session.RequestQueue.Waiting;
 import io.lockstep.zookeeper.wire.ErrorCodes;
@@ -9,6 +7,7 @@ import io.lockstep.zookeeper.wire.FrameWriter;
 import io.lockstep.zookeeper.wire.OpCode;
 import io.lockstep.zookeeper.wire.Replies;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the first request of a connection, and removes it from the queue. A result of true tells
@@ -27,18 +26,19 @@ final class Responder {
     this.queue = queue;
   }
 
-  /** The login holds even if the user has not got the session. Each write then tries again. */
-  void answerLogin(Waiting first, WriteOutcome taken) {
-    if (taken instanceof WriteOutcome.Refused refused) {
-      connection.log(
-          "can only read and delete, because the user '"
-              + connection.access.user.name()
-              + "' "
-              + (refused.error() == TreeError.QUOTA_EXCEEDED
-                  ? "has reached the limit leases of its quota"
-                  : "may not write all ephemeral nodes of the session"));
-    }
-    answerAuth(first, true);
+  /** Answers a step of SASL. Returns false, as {@link #answerAuth} does. */
+  boolean answerSasl(Waiting first, @Nullable Bytes token) {
+    answerWithoutState(new FrameWriter().data(token).reply(first.packet().xid(), 0));
+    connection.wake();
+    return false;
+  }
+
+  /** Ends the connection with an error. Java's client expects a token even then. */
+  boolean refuseSasl(Waiting first, int error) {
+    answerWithoutState(Replies.withoutToken(first.packet().xid(), error));
+    connection.end();
+    connection.wake();
+    return false;
   }
 
   /** Returns false, because the next request must wait for the next step. */
@@ -55,17 +55,16 @@ final class Responder {
   /** Answers an operation that Lockstep lacks as a ZooKeeper without it does. */
   boolean refuse(Waiting first, int code) {
     OpCode operation = first.packet().operation();
-    int xid = first.packet().xid();
+
     String name = operation == OpCode.UNKNOWN ? Integer.toString(code) : operation.text();
     connection.log("has sent the operation " + name + ", which Lockstep does not serve");
-    switch (operation) {
-      // A ZooKeeper without SASL answers with no token, and the client reports the failure.
-      case SASL -> answerWithoutState(new FrameWriter().data(null).reply(xid, 0));
-      case RECONFIG -> answer(first, outbox.lastZxid(), ErrorCodes.RECONFIG_DISABLED);
-      default -> {
-        answer(first, outbox.lastZxid(), ErrorCodes.UNIMPLEMENTED);
-        connection.end();
-      }
+    boolean isReconfig = operation == OpCode.RECONFIG;
+    answer(
+        first,
+        outbox.lastZxid(),
+        isReconfig ? ErrorCodes.RECONFIG_DISABLED : ErrorCodes.UNIMPLEMENTED);
+    if (!isReconfig) {
+      connection.end();
     }
     return true;
   }

@@ -1,5 +1,6 @@
 package io.lockstep.zookeeper.session;
 
+import io.lockstep.http.auth.Caller;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
@@ -62,8 +63,15 @@ final class SessionAccess {
         view.access().mode() != AuthMode.ENFORCE
             || view.authorization(principal()).allows(Need.on(ObjectKind.CLUSTER, Verb.READ));
     return mayRead
-        ? refusal(view)
+        ? user.refusalOfRequests(view)
         : "the user '" + user.name() + "' lacks the permission cluster:read";
+  }
+
+  /** Acts for a user from now on. */
+  void logIn(KvView view, Caller proved, long session) {
+    user.logIn(view, proved);
+    user.ownerMayHaveChanged(view, session);
+    quota.userHasChanged();
   }
 
   /** The client as log entries name it. */

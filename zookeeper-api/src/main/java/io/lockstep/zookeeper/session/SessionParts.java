@@ -18,4 +18,5 @@ public record SessionParts(
     RequestMemory memory,
     UnsentLimit unsent,
     ProtocolStats stats,
+    ProcessFigures process,
     SessionRules rules) {}

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class WatchRequests {
   private static final int STEP_ITEMS = 2_048;
 
-  /** Apache's client sends further watches in another request once it has this many bytes. */
-  private static final int PART_BYTES = 128 << 10;
-
   private static final String NO_ROOM =
       "its user has reached the limit watches of its quota, or this node has no memory for"
           + " more watches. Remove watches, use another node, or raise the quota or --heap";
@@ -112,13 +109,11 @@ final class WatchRequests {
   }
 
   /**
-   * The zxid that answers a restore. If more parts may follow, the client keeps its old zxid.
-   * Otherwise it would miss their events if it lost this connection too.
+   * The zxid that answers a restore. A client may send its watches in several parts, so it keeps
+   * its old zxid. Otherwise it would miss their events if it lost this connection too.
    */
-  static long zxidOfReply(ClientRequest.RestoreWatches request, int frameBytes, KvView view) {
-    return frameBytes < PART_BYTES
-        ? view.revision()
-        : Math.clamp(request.zxid(), 0, view.revision());
+  static long zxidOfReply(ClientRequest.RestoreWatches request, KvView view) {
+    return Math.clamp(request.zxid(), 0, view.revision());
   }
 
   private static @Nullable EventType missedEvent(Restored watch, @Nullable Znode node, long zxid) {

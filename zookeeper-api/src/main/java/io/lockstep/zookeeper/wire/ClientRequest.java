@@ -14,7 +14,13 @@ public sealed interface ClientRequest {
   record Close() implements ClientRequest {}
 
   /** Adds an identity to the connection. */
-  record Auth(String scheme, @Nullable Bytes credentials) implements ClientRequest {}
+  sealed interface Login extends ClientRequest {}
+
+  /** A login in one step. */
+  record Auth(String scheme, @Nullable Bytes credentials) implements Login {}
+
+  /** One step of a login with SASL. */
+  record Sasl(Bytes token) implements Login {}
 
   /** An operation that Lockstep lacks, with the number that the client has sent. */
   record Unsupported(int code) implements ClientRequest {}

@@ -12,6 +12,7 @@ public final class ErrorCodes {
   public static final int AUTH_FAILED = -115;
   public static final int NO_WATCHER = -121;
   public static final int RECONFIG_DISABLED = -123;
+  public static final int SASL_REQUIRED = -124;
 
   private ErrorCodes() {}
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Splits the bytes of a connection into frames. Owned by one thread. */
 public final class FrameReader {
-  /** ZooKeeper's limit for a request. */
+  /** ZooKeeper's default limit for a request. */
   public static final int FRAME_BYTES_MAX = 0xfffff;
 
   /** The limit for the first frame, which comes before any check of the client. */
@@ -51,10 +51,18 @@ public final class FrameReader {
   public int length(int max) throws BadFrame {
     int length = header.getInt(0);
     if (length >>> Short.SIZE == TLS_RECORD) {
-      throw new BadFrame("TLS, but this port does not use it: turn it off, or start with --tls");
+      throw new BadFrame(
+          "TLS, but this port does not use it: turn it off, or use --zookeeper with --tls");
     }
     if (length < 0 || length > max) {
-      throw new BadFrame("a frame of " + length + " bytes, but the limit is " + max);
+      throw new BadFrame(
+          "a frame of "
+              + length
+              + " bytes, but the limit is "
+              + max
+              + (max == HELLO_BYTES_MAX
+                  ? ""
+                  : ". From cluster level 6 on, --zookeeper-request-max raises it"));
     }
     return length;
   }

@@ -39,6 +39,12 @@ public final class Replies {
     return List.of(header(xid, zxid, error, 0));
   }
 
+  /** An error with the body of a step of SASL. */
+  public static List<Bytes> withoutToken(int xid, int error) {
+    Bytes none = Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(-1).array());
+    return List.of(header(xid, 0, error, none.length()), none);
+  }
+
   public static List<Bytes> ping(long zxid) {
     return status(PING_XID, zxid, ErrorCodes.OK);
   }

@@ -34,14 +34,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses a frame without its length. As in ZooKeeper, bytes behind a request are ignored. */
 public final class RequestParser {
+  /** As many as fit into a frame of the default size, so a larger frame makes no more objects. */
+  private static final int TEXTS_MAX = FrameReader.FRAME_BYTES_MAX / Integer.BYTES;
+
   private final BinaryInputArchive in;
+  private int texts;
   private int items;
 
   private RequestParser(byte[] frame) {
     // The archive allocates a declared length before it reads, so the frame is its limit.
     in =
         new BinaryInputArchive(
-            new DataInputStream(new ByteArrayInputStream(frame)), frame.length, 0);
+            new DataInputStream(new ByteArrayInputStream(frame)), frame.length, 0) {
+          @Override
+          public @Nullable String readString(String tag) throws IOException {
+            if (++texts > TEXTS_MAX) {
+              throw new IOException("too many texts");
+            }
+            return super.readString(tag);
+          }
+        };
   }
 
   /** Parses the first frame of a connection. */
@@ -70,6 +82,9 @@ public final class RequestParser {
       ClientRequest request = parser.request(operation, header.getType());
       return new Packet(header.getXid(), operation, request, parser.items);
     } catch (IOException e) {
+      if (parser.texts > TEXTS_MAX) {
+        throw new BadFrame("a request with more than " + TEXTS_MAX + " paths and ids: split it");
+      }
       throw new BadFrame("a request that ends too early, of the operation " + operation.text());
     }
   }
@@ -115,7 +130,10 @@ public final class RequestParser {
       }
       case PING -> new ClientRequest.Ping();
       case CLOSE_SESSION -> new ClientRequest.Close();
-      case SASL, RECONFIG, CHECK, UNKNOWN -> new ClientRequest.Unsupported(code);
+      case SASL ->
+          new ClientRequest.Sasl(
+              Objects.requireNonNullElse(bytes(in.readBuffer("token")), Bytes.EMPTY));
+      case RECONFIG, CHECK, UNKNOWN -> new ClientRequest.Unsupported(code);
     };
   }
 

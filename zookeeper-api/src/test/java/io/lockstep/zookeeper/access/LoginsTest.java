@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.NoAuthException;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -226,7 +227,31 @@ class LoginsTest {
     assertNull(without.refusal(view()));
     assertEquals("anonymous", without.name());
     port.users.mode(AuthMode.OBSERVE);
+    assertNull(without.refusal(view()), "it can still log in");
+    assertNotNull(without.refusalOfRequests(view()));
+    without.beginRequests();
     assertNotNull(without.refusal(view()));
+  }
+
+  @Test
+  void connectionTakesMoreTokensThanIdentities() throws Exception {
+    SecuredPort.Client client = port.user("rotating", SecuredPort.subtree("/rotating", true, true));
+    for (int i = 0; i < 70; i++) {
+      client.logIn("rotating", SecuredPort.tokenIn(port.users.token("rotating")));
+      client.zk().exists("/rotating", false);
+    }
+    assertEquals("/rotating", client.create("/rotating", CreateMode.PERSISTENT));
+  }
+
+  @Test
+  void refusalOfAnAclInsideMultiReadHasAnAuditLine() throws Exception {
+    port.boss().zk().create("/closed", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+    port.user("curious", SecuredPort.subtree("/", true, false))
+        .zk()
+        .multi(List.of(Op.getData("/"), Op.getData("/closed")));
+    assertTrue(
+        port.audit("curious").stream()
+            .anyMatch(line -> line.contains("multi_read") && line.contains("/closed")));
   }
 
   @Test

@@ -69,7 +69,8 @@ final class SecuredPort implements AutoCloseable {
   SecuredPort() {
     users.mode(AuthMode.ENFORCE);
     port =
-        new ZooKeeperService(node.http, node.coordinator, SessionTimeouts.DEFAULT)
+        new ZooKeeperService(
+                node.http, node.coordinator, SessionTimeouts.DEFAULT, PortRules.DEFAULT)
             .start("127.0.0.1", 0)
             .toCompletionStage()
             .toCompletableFuture()
@@ -86,7 +87,8 @@ final class SecuredPort implements AutoCloseable {
 
   /** The checks for connections without a socket. */
   PortAccess access() {
-    return new PortAccess(node.coordinator, node.http.context().requireAccess(), null);
+    return new PortAccess(
+        node.coordinator, node.http.context().requireAccess(), null, PortRules.DEFAULT);
   }
 
   /** Connects without a login. */

@@ -206,12 +206,13 @@ class OrderTest {
   }
 
   @Test
-  void clientKeepsItsZxidUntilTheLastPartOfItsWatchesIsRestored() {
+  void clientKeepsItsZxidAfterEachPartOfItsWatches() {
     write(newNode("/a", 0));
     long seen = node.coordinator.view().revision();
     write(set("/a", 1));
+    assertEquals(seen, restoreMissing(seen, List.of("/short")));
     assertEquals(seen, restoreMissing(seen, Collections.nCopies(128, "/" + "n".repeat(1_023))));
-    assertEquals(seen + 1, restoreMissing(seen, List.of("/last")));
+    assertEquals(seen + 1, client.call(read(OpCode.EXISTS, "/a", false)).zxid());
   }
 
   private long restoreMissing(long zxid, List<String> paths) {

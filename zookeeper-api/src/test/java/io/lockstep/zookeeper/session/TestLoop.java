@@ -5,6 +5,7 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.RequestMemory;
 import io.lockstep.zookeeper.access.PortAccess;
+import io.lockstep.zookeeper.access.PortRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,11 +48,13 @@ final class TestLoop implements ClientLoop {
     parts =
         new SessionParts(
             node.coordinator,
-            new PortAccess(node.coordinator, node.http.context().requireAccess(), null),
+            new PortAccess(
+                node.coordinator, node.http.context().requireAccess(), null, PortRules.DEFAULT),
             TIMEOUTS,
             new RequestMemory(memoryBytes),
             new UnsentLimit(unsentBytes),
             new ProtocolStats(),
+            new ProcessFigures(node.clock, 0),
             SessionRules.CORRECT);
     sessions = LoopSessions.start(parts, this);
   }

@@ -88,15 +88,19 @@ final class SessionWitness {
         call.xid == header.getXid(),
         Property.REPLIES,
         () -> header.getXid() + " in place of " + call);
+    if (call.operation == OpCode.SET_WATCHES2) {
+      workload.check(
+          zxid == lastShownByReply && header.getErr() == 0,
+          Property.REPLIES,
+          () -> call + " has failed, or has moved the zxid to " + zxid);
+      watches.restored(call.sentAfter);
+      return call;
+    }
     workload.check(
         zxid >= call.sentAfter && zxid <= history.revision(),
         Property.READS,
         () -> call + " was sent after " + call.sentAfter + " and shows " + zxid);
-    if (call.operation == OpCode.SET_WATCHES2) {
-      watches.restored(zxid);
-    } else {
-      watches.reply(zxid);
-    }
+    watches.reply(zxid);
     boolean hasOwnRevision = zxid > lastShownByReply;
     show(zxid);
     lastShownByReply = zxid;

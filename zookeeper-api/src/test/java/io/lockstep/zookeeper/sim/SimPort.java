@@ -14,10 +14,12 @@ import io.lockstep.raft.sim.Simulation;
 import io.lockstep.service.Coordinator;
 import io.lockstep.sim.ServiceProcess;
 import io.lockstep.zookeeper.access.PortAccess;
+import io.lockstep.zookeeper.access.PortRules;
 import io.lockstep.zookeeper.session.ClientConnection;
 import io.lockstep.zookeeper.session.ClientLoop;
 import io.lockstep.zookeeper.session.LoopSessions;
 import io.lockstep.zookeeper.session.Peer;
+import io.lockstep.zookeeper.session.ProcessFigures;
 import io.lockstep.zookeeper.session.ProtocolStats;
 import io.lockstep.zookeeper.session.SessionParts;
 import io.lockstep.zookeeper.session.SessionRules;
@@ -69,11 +71,13 @@ public final class SimPort implements ClientLoop {
     PasswordWorkers passwords = new PasswordWorkers(new LoginThreads(coordinator));
     return new SessionParts(
         coordinator,
-        new PortAccess(coordinator, new AccessControl(coordinator, null, passwords), null),
+        new PortAccess(
+            coordinator, new AccessControl(coordinator, null, passwords), null, PortRules.DEFAULT),
         timeouts,
         new RequestMemory(MEMORY_BYTES),
         new UnsentLimit(MEMORY_BYTES),
         new ProtocolStats(),
+        new ProcessFigures(coordinator.clock(), 0),
         rules);
   }
 

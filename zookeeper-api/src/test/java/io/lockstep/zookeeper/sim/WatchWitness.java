@@ -4,6 +4,7 @@ import io.lockstep.zookeeper.wire.Replies;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.proto.SetWatches2;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,13 @@ final class WatchWitness {
   /** The client has got its events for the notices before this position. */
   private int next;
 
+  /**
+   * The node has restored the watches at a revision in this range. The next frame ends the range.
+   */
+  private long restoredFrom;
+
+  private long restoredUpTo;
+
   WatchWitness(ZooKeeperWorkload workload) {
     this.workload = workload;
     notices = workload.history.notices;
@@ -84,7 +92,8 @@ final class WatchWitness {
     } else {
       workload.occurred(Occurrence.EVENT);
       workload.check(isWatched(event), Property.EVENT_HAS_WATCH, () -> event + " for " + watches);
-      TreeHistory.Notice due = firstDue(event.revision());
+      TreeHistory.Notice due = firstDue(event.revision(), event);
+      restoredUpTo = 0;
       workload.check(
           event.equals(due),
           due == null ? Property.EVENT_HAS_WATCH : Property.EVENT_PRECEDES,
@@ -96,7 +105,8 @@ final class WatchWitness {
 
   /** A reply shows the state at this revision. */
   void reply(long revision) {
-    TreeHistory.Notice due = firstDue(revision);
+    TreeHistory.Notice due = firstDue(revision, null);
+    restoredUpTo = 0;
     workload.check(due == null, Property.EVENT_PRECEDES, () -> "no " + due + " before " + revision);
   }
 
@@ -104,32 +114,36 @@ final class WatchWitness {
    * {@code setWatches} has its reply. As in ZooKeeper, a disconnected client misses the events of
    * persistent watches, and a node that was created and deleted again.
    */
-  void restored(long revision) {
-    for (; next < notices.size() && notices.get(next).revision() <= revision; next++) {
-      TreeHistory.Notice notice = notices.get(next);
-      for (Watch watch : watches) {
-        boolean mayMiss =
-            !watch.firesOnce()
-                || (watch.kind == Kind.EXISTENCE
-                    && !workload.history.at(revision).containsKey(watch.path));
-        workload.check(
-            mayMiss || !watch.matches(notice),
-            Property.EVENT_PRECEDES,
-            () -> "no " + notice + " after a resume");
-      }
-    }
+  void restored(long sentAfter) {
+    restoredFrom = sentAfter;
+    restoredUpTo = workload.history.revision();
+    TreeHistory.Notice due = firstDue(sentAfter, null);
+    workload.check(due == null, Property.EVENT_PRECEDES, () -> "no " + due + " after a resume");
     restoring = List.of();
+  }
+
+  private boolean mayMiss(Watch watch, TreeHistory.Notice notice) {
+    return notice.revision() <= restoredUpTo
+        && (!watch.firesOnce()
+            || watch.kind == Kind.EXISTENCE
+                && LongStream.rangeClosed(Math.max(restoredFrom, notice.revision()), restoredUpTo)
+                    .anyMatch(revision -> !workload.history.at(revision).containsKey(watch.path)));
+  }
+
+  private boolean isOwed(TreeHistory.Notice notice) {
+    return watches.stream().anyMatch(watch -> watch.matches(notice) && !mayMiss(watch, notice));
   }
 
   /** Whether an event is due for any change so far. */
   boolean awaitsEvent() {
-    return notices.subList(next, notices.size()).stream().anyMatch(this::isWatched);
+    return notices.subList(next, notices.size()).stream().anyMatch(this::isOwed);
   }
 
   /** Skips the notices without a watch, and returns the first other one up to a revision. */
-  private TreeHistory.@Nullable Notice firstDue(long revision) {
+  private TreeHistory.@Nullable Notice firstDue(
+      long revision, TreeHistory.@Nullable Notice received) {
     for (; next < notices.size() && notices.get(next).revision() <= revision; next++) {
-      if (isWatched(notices.get(next))) {
+      if (isOwed(notices.get(next)) || notices.get(next).equals(received)) {
         return notices.get(next);
       }
     }

@@ -58,6 +58,7 @@ final class LargestTreeRoutes {
     largestNodes();
     mostEphemerals();
     largestImport();
+    delete("/many");
     cluster.assertNoFaults();
   }
 
@@ -93,6 +94,7 @@ final class LargestTreeRoutes {
     view(top.repeat(depth), 1);
     change(session -> write(session, depth, 50, i -> Request.delete(top.repeat(depth - i))));
     revert(top, good, depth);
+    delete(top);
   }
 
   /** Each node has the largest ACL, and the data that is longest in JSON. */
@@ -118,6 +120,7 @@ final class LargestTreeRoutes {
     change(session -> write(session, LARGE_NODES, 1, i -> Request.delete("/large/" + i)));
     view("/large", 1);
     revert("/large", good, LARGE_NODES);
+    delete("/large");
   }
 
   /** The session gets no pings, so only a few requests may follow its last write. */
@@ -172,6 +175,18 @@ final class LargestTreeRoutes {
       from = step.path("next").asText();
     }
     assertEquals(deleted, created);
+  }
+
+  private void delete(String path) throws IOException {
+    JsonNode preview = get("subtrees" + path + "?limit=" + PAGE);
+    int deleted = 0;
+    for (boolean more = true; more; ) {
+      JsonNode step =
+          send("DELETE", "subtrees" + path + "?preview_revision=" + preview.get("revision"), "");
+      deleted += step.get("deleted").asInt();
+      more = step.get("more").asBoolean();
+    }
+    assertEquals(preview.get("nodes").asInt(), deleted);
   }
 
   private JsonNode get(String route) throws IOException {

@@ -1,0 +1,47 @@
+package io.lockstep.http.tree;
+
+import io.lockstep.http.request.JsonBody;
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the bodies that carry nodes, within the limit of {@code --zookeeper-request-max}. */
+record TreeBodies(Coordinator coordinator) {
+  int dataBytesMax() {
+    return coordinator.ports().requestBytesMaxAt(coordinator.view().level());
+  }
+
+  boolean isTooLarge(@Nullable Bytes data) {
+    return data != null && data.length() > dataBytesMax();
+  }
+
+  /** The general limit has room for the default size of data in Base64. */
+  void read(Exchange exchange, Consumer<JsonBody> then) {
+    int extra = (dataBytesMax() - TreeLimits.DATA_BYTES_MAX) / 3 * 4;
+    exchange.body(
+        exchange.loop().options().sizes().bodyBytesMax() + extra,
+        ProblemCode.BODY_TOO_LARGE,
+        body -> then.accept(JsonBody.parse(body)));
+  }
+
+  /** The field {@code data} or {@code data_base64}; null if both are absent. */
+  @Nullable Bytes data(JsonBody json) {
+    Bytes data = json.bytes("data", "data_base64");
+    if (isTooLarge(data)) {
+      throw new ProblemException(
+          Problem.of(
+                  ProblemCode.VALUE_TOO_LARGE,
+                  "the data has more than "
+                      + dataBytesMax()
+                      + " bytes: raise --zookeeper-request-max")
+              .with("limit", dataBytesMax()));
+    }
+    return data;
+  }
+}
