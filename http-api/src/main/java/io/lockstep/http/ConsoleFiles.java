@@ -48,6 +48,7 @@ final class ConsoleFiles {
           "style.css",
           "tokens.js",
           "tree-api.js",
+          "tree-edit.js",
           "tree-history.js",
           "tree-sessions.js",
           "tree.js",

@@ -195,6 +195,34 @@ class ConsoleTest extends ConsoleTestBase {
   }
 
   @Test
+  void nodeIsFoundCreatedEditedAndDeletedWithItsSubtree() throws IOException {
+    TreeWriter client = new TreeWriter(node);
+    client.create("/edit", "");
+    client.create("/edit/other", "");
+    open("tree");
+    page.fill("input[name=path]", " /edit ");
+    page.await("(document.querySelector('input[name=path]').form.requestSubmit(), true)");
+    page.awaitText("[aria-label=Children]", "other");
+    page.click("New child");
+    page.fill("dialog input", MARKUP);
+    page.fill("dialog textarea", "one");
+    page.confirm("Save");
+    page.awaitText("[aria-label=Data]", "one");
+    page.click("Edit data");
+    page.fill("dialog textarea", "twö");
+    page.confirm("Save");
+    page.awaitText("[aria-label=Data]", "twö");
+    page.go("tree/edit");
+    page.awaitAll("[aria-label=Children] a.name", MARKUP, "other");
+    page.fill("input[type=search]", "ot");
+    page.awaitAll("[aria-label=Children] a.name", "other");
+    page.click("Delete subtree");
+    page.awaitText("dialog", "3 nodes", MARKUP);
+    page.confirm("Delete");
+    assertEquals(404, http.get("/v1/tree/nodes/edit").status());
+  }
+
+  @Test
   void historyOfADeletedNodeNamesItsClientAndRevertsIt() throws IOException {
     TreeWriter client = new TreeWriter(node);
     client.create("/undo", "");

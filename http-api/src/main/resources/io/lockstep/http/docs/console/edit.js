@@ -18,7 +18,7 @@ const INLINE_BYTES_MAX = 200;
  * Converts between a value and the text of a text area, which turns each line end into LF. A value
  * that would not survive this is edited as hex. `parse` returns null for text that is not valid.
  */
-function editorFor(bytes) {
+export function editorFor(bytes) {
   const text = plainText(bytes);
   if (text !== null && !text.includes("\r")) {
     return { name: "Value", text, parse: fromText };

@@ -81,6 +81,9 @@ function Totals({ state }) {
     ["Leases", state.leases, link("leases")],
     ["Locks held", state.locks_held, link("locks", "", { sort: "held" })],
     ["Waiters", state.lock_waiters, link("locks")],
+    ...(state.tree_nodes + state.tree_sessions > 0
+      ? [["ZooKeeper nodes", state.tree_nodes, link("tree")], ["ZooKeeper sessions", state.tree_sessions, link("tree", "", { tab: "sessions" })]]
+      : []),
   ];
   return html`
     <div class="totals">

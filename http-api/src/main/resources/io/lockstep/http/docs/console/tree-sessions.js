@@ -48,6 +48,7 @@ const FACTS = {
   Session: ({ id }) => html`<${SessionName} id=${id} />`,
   Address: (session) => textIfAny(session.address),
   Member: (session) => session.member,
+  Transport: (session) => session.transport,
   User: (session) => textIfAny(session.user),
   Timeout: (session) => duration(session.timeout_ms),
   "Ephemeral nodes": (session) => number(session.ephemeral_count),

@@ -7,9 +7,10 @@ import { useRef, useState } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
 import { fromText, label } from "./names.js";
 import { aclText, below, dataOf, Hidden, mayReadNode, mayUseSubtree, nodeLink, NodeName, ROWS_MAX, sessionLink, treeCommand, treeUrl } from "./tree-api.js";
+import { DeleteNodes, EditNode } from "./tree-edit.js";
 import { History, RevertNodes } from "./tree-history.js";
 import { Holders, SessionCard, SessionName, Sessions } from "./tree-sessions.js";
-import { AlsoReadable, Badge, Card, Facts, html, Input, Loaded, Meter, Name, Note, Pages, Table, Tabs, textIfAny } from "./ui.js";
+import { AlsoReadable, Badge, Card, Facts, Filter, html, Input, Loaded, Meter, Name, Note, Pages, Table, Tabs, textIfAny } from "./ui.js";
 import { Value } from "./value.js";
 
 /** Reads a view's data. It is `{ refusal }` if the node does not exist, or if its ACL hides it. */
@@ -51,7 +52,7 @@ const factsOf = ({ stat, ...node }) => ({
   pzxid: zxid(stat.pzxid),
 });
 
-function Children({ path, node, after }) {
+function Children({ path, node, after, prefix }) {
   const columns = {
     Name: ({ name }) => html`<${Name} name=${fromText(name)} href=${nodeLink(below(path) + fromText(name))} />`,
     Kind: ({ readable, kind }) => (readable ? kind : html`<${Badge} tone="warn">no access<//>`),
@@ -63,20 +64,32 @@ function Children({ path, node, after }) {
   };
   return html`
     <${Card} title="Children" aside=${number(node.stat.num_children)}>
-      <${Table} rows=${node.children} id=${(child) => child.name} columns=${columns} empty="The node has no children." />
-      <${Pages} first=${after && nodeLink(path)} next=${node.next && nodeLink(path, { after: node.next })} />
+      <${Table} rows=${node.children} id=${(child) => child.name} columns=${columns} empty=${prefix ? "No name begins with this text." : "The node has no children."} />
+      <${Pages} first=${after && nodeLink(path, { prefix })} next=${node.next && nodeLink(path, { prefix, after: node.next })} />
     <//>`;
 }
 
-function Node({ path, query: { after } }) {
-  const live = useLive(() => readNode(treeUrl("nodes", path, { after, limit: ROWS_MAX })), [path, after]);
+function Changes({ path, node }) {
+  const { may } = useSession();
+  const mayWriteAll = mayUseSubtree(may, "write", path);
+  const isBuiltIn = /^\/(zookeeper(\/(config|quota))?)?$/.test(path);
+  return node.kind !== "ephemeral" && html`
+    <span class="actions">
+      ${(mayWriteAll || may.name("tree", "write", path)) && html`<${Action} dialog=${() => html`<${EditNode} path=${path} node=${node} />`}>Edit data<//>`}
+      ${mayWriteAll && html`<${Action} dialog=${() => html`<${EditNode} path=${path} />`}>New child<//>`}
+      ${mayWriteAll && mayReadAll(may, path) && !isBuiltIn && html`<${Action} danger dialog=${() => html`<${DeleteNodes} path=${path} />`}>Delete subtree<//>`}
+    </span>`;
+}
+
+function Node({ path, query: { after, prefix } }) {
+  const live = useLive(() => readNode(treeUrl("nodes", path, { after, prefix, limit: ROWS_MAX })), [path, after, prefix]);
   return html`
     <${Loaded} live=${live}>${(node) => node.refusal ? html`<${Refusal} path=${path} code=${node.refusal} />` : html`
       ${path === "/" && node.stat.pzxid === 0 && node.stat.num_children <= 1 && html`<${Unused} />`}
-      <${Card} title="Node"><${Facts} of=${factsOf(node)} /><//>
+      <${Card} title="Node" aside=${html`<${Changes} path=${path} node=${node} />`}><${Facts} of=${factsOf(node)} /><//>
       ${node.session && html`<${SessionCard} title="Session" session=${node.session} />`}
       ${dataOf(node) && html`<${Value} title="Data" bytes=${dataOf(node)} />`}
-      ${!node.session && html`<${Children} path=${path} node=${node} after=${after} />`}`}
+      ${node.kind !== "ephemeral" && html`<${Children} path=${path} node=${node} prefix=${prefix} after=${after} />`}`}
     <//>
     <${CommandLine} line=${treeCommand("show", path)} />`;
 }
@@ -144,6 +157,15 @@ function Path({ path, tab }) {
   return html`<h1><a href=${nodeLink("/", { tab })}>ZooKeeper</a>${names.map(step)}</h1>`;
 }
 
+function GoTo() {
+  function go(event) {
+    event.preventDefault();
+    location.assign(nodeLink(`/${fromText(event.target.elements.path.value.trim()).replace(/^\/+/, "")}`));
+    event.target.reset();
+  }
+  return html`<form onSubmit=${go}><input name="path" placeholder="Go to a path" aria-label="Go to a path" spellcheck=${false} required /></form>`;
+}
+
 function NotAllowed({ path }) {
   const { prefixes, names } = useSession().may.readable("tree", below(path));
   const paths = [...prefixes.map((prefix) => prefix.replace(/\/$/, "")), ...names];
@@ -163,7 +185,11 @@ export function Tree({ route: { name, query } }) {
   const tabs = Object.entries(TABS).filter(([, each]) => each.allows(may, path))
     .map(([each, { title }]) => [title, each === "sessions" ? sessionLink() : nodeLink(path, { tab: each }), each === tab]);
   return html`
-    <div class="title"><${Path} path=${path} tab=${tab !== "sessions" && query.tab} /></div>
+    <div class="title">
+      <${Path} path=${path} tab=${tab !== "sessions" && query.tab} />
+      <${GoTo} />
+      ${tab === "node" && html`<${Filter} key=${path} name="Children that begin with" value=${query.prefix ?? ""} linkTo=${(prefix) => nodeLink(path, { prefix })} />`}
+    </div>
     <div class="title">
       ${tabs.length > 0 && html`<${Tabs} name="Views of the tree" options=${tabs} />`}
       ${tab !== "sessions" && html`
