@@ -43,6 +43,7 @@ import io.lockstep.cli.data.ShardDrainCommand;
 import io.lockstep.cli.data.ShardHistoryCommand;
 import io.lockstep.cli.data.ShowCommand;
 import io.lockstep.cli.data.TreeCommands;
+import io.lockstep.cli.data.TreeEditCommands;
 import io.lockstep.cli.data.TreeHistoryCommand;
 import io.lockstep.cli.data.TreeRevertCommand;
 import io.lockstep.cli.data.TreeSessionCommands;
@@ -109,9 +110,12 @@ final class Commands {
           command("shards drain", ShardDrainCommand.class),
           command("shards remove", ShardCommands.Remove.class),
           command("shards delete", ShardCommands.Delete.class),
-          group("tree", "Show the nodes and sessions of ZooKeeper's clients, and repair them."),
+          group("tree", "Show, change and repair the nodes and sessions of ZooKeeper's clients."),
           command("tree show", TreeCommands.Show.class),
           command("tree list", TreeCommands.ListChildren.class),
+          command("tree create", TreeEditCommands.Create.class),
+          command("tree set", TreeEditCommands.SetNode.class),
+          command("tree delete", TreeEditCommands.Delete.class),
           command("tree sizes", TreeCommands.Sizes.class),
           command("tree history", TreeHistoryCommand.class),
           command("tree holder", TreeSessionCommands.Holder.class),

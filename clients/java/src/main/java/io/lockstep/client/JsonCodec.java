@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
@@ -17,9 +18,21 @@ import java.util.Map;
 
 /** Reads and writes {@link Json} with jackson-core. */
 final class JsonCodec {
-  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonFactory FACTORY = newFactory();
 
   private JsonCodec() {}
+
+  /** The largest node of the tree exceeds Jackson's limit for a text. A body has its own limit. */
+  private static JsonFactory newFactory() {
+    try {
+      return JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+          .build();
+    } catch (LinkageError older) {
+      return new JsonFactory(); // Jackson before 2.15 has no such limit.
+    }
+  }
 
   static Json parse(byte[] bytes) {
     try (JsonParser parser = FACTORY.createParser(bytes)) {

@@ -138,7 +138,7 @@ public final class BackupCommands {
   /** {@code backup extract}. The script bin/lockstep passes it to the server's program. */
   @Command(
       description = {
-        "Print the keys of a backup as JSON for 'kv import'.",
+        "Print the keys of a backup as JSON for 'kv import', or the nodes of its tree.",
         "The command needs no cluster. It needs the server's package, and memory for the whole"
             + " state. The file may be compressed with gzip."
       },
@@ -152,6 +152,13 @@ public final class BackupCommands {
         paramLabel = "PREFIX",
         description = "Print only the keys that start with this text.")
     String prefix = "";
+
+    @Option(
+        names = "--tree",
+        paramLabel = "PATH",
+        description =
+            "Print this subtree of ZooKeeper's tree instead, without its ephemeral nodes.")
+    String tree = "";
 
     @Override
     protected int run() {

@@ -48,6 +48,7 @@ public final class StatusCommand extends AdminCommand {
       printSummary(cluster);
       output().line("");
       output().print(members(cluster));
+      printPlainPorts(cluster);
       output().line("");
       warnings.forEach(warning -> output().line(Color.YELLOW, "Warning: " + warning));
       if (warnings.isEmpty()) {
@@ -103,8 +104,45 @@ public final class StatusCommand extends AdminCommand {
                     Text.count(state.number("locks_held"), "held lock"),
                     Text.size(state.number("used_bytes")))
                 + (quota == 0 ? "" : " of " + Text.size(quota)));
+    if (state.number("tree_nodes", 0) + state.number("tree_sessions", 0) > 0) {
+      output()
+          .line(
+              "Tree     "
+                  + Text.count(state.number("tree_nodes"), "node")
+                  + ", "
+                  + Text.count(state.number("tree_sessions"), "session"));
+    }
     output().line("History  from revision " + cluster.number("oldest_revision") + reach(cluster));
     BackupStatus.lines(cluster).forEach(output()::line);
+  }
+
+  private void printPlainPorts(Json cluster) {
+    List<Json> members =
+        cluster.list("members").stream().filter(member -> member.has("plain_ports")).toList();
+    Table table = new Table("PLAIN PORT", "MEMBER", "PROTOCOL", "WRITERS");
+    for (Json member : members) {
+      for (Json port : member.list("plain_ports")) {
+        table.row(
+            port.text("address"),
+            member.text("id"),
+            port.text("protocol"),
+            writers(port.text("writers")));
+      }
+    }
+    if (!members.isEmpty()) {
+      output().line("");
+      output().print(table);
+    }
+  }
+
+  private static String writers(String code) {
+    return switch (code) {
+      case "anyone" -> "anyone who reaches the port";
+      case "anonymous_role" -> "anyone, within the roles of the user anonymous";
+      case "users" -> "users, within their roles";
+      case "sasl" -> "clients that log in with SASL";
+      default -> code;
+    };
   }
 
   private String reach(Json cluster) {

@@ -33,6 +33,13 @@ final class UsageTables {
       output.line(
           "Keys     " + response.number("keys") + ", with " + Text.size(response.number("bytes")));
     }
+    if (response.number("tree_nodes", 0) > 0) {
+      output.line(
+          "Tree     "
+              + Text.count(response.number("tree_nodes"), "node")
+              + ", with "
+              + Text.size(response.number("tree_bytes")));
+    }
     if (response.has("used_bytes") || response.has("keys")) {
       output.line("");
     }

@@ -22,7 +22,12 @@ record BackupKeys(Json header, List<ImportEntry> entries) {
   private static final int HEADER_BYTES_MAX = 256;
 
   static BackupKeys read(Path file, String prefix) throws IOException {
-    Process extract = start(file, prefix);
+    // The locale could change other characters on their way to the process.
+    String plain = prefix.split("[^\\w/.-]", 2)[0];
+    Process extract =
+        extract(
+            file,
+            plain.isEmpty() || plain.startsWith("-") ? List.of() : List.of("--prefix=" + plain));
     try (InputStream in = new BufferedInputStream(extract.getInputStream())) {
       in.mark(HEADER_BYTES_MAX);
       String start = new String(in.readNBytes(HEADER_BYTES_MAX), UTF_8);
@@ -42,18 +47,14 @@ record BackupKeys(Json header, List<ImportEntry> entries) {
     }
   }
 
-  private static Process start(Path file, String prefix) throws IOException {
+  static Process extract(Path file, List<String> options) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
             System.getProperty("lockstep.launcher", "lockstep"),
             "backup",
             "extract",
             file.toAbsolutePath().toString());
-    // The locale could change other characters on their way to the process.
-    String plain = prefix.split("[^\\w/.-]", 2)[0];
-    if (!plain.isEmpty() && !plain.startsWith("-")) {
-      builder.command().add("--prefix=" + plain);
-    }
+    builder.command().addAll(options);
     return builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 

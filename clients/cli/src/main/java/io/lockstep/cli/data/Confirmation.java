@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import picocli.CommandLine.Option;
 
-/** The options of a command that shows a revert and asks before it applies it. */
+/** The options of a command that shows a change and asks before it applies it. */
 final class Confirmation {
   @Option(
       names = {"-y", "--yes"},
@@ -29,13 +29,19 @@ final class Confirmation {
 
   /** Throws unless the user agrees to revert {@code subject}. */
   void require(String subject, Invocation invocation, Output output) throws IOException {
+    require("Revert " + subject, "reverted", invocation, output);
+  }
+
+  /** Throws unless the user agrees. {@code participle} completes "nothing was". */
+  void require(String question, String participle, Invocation invocation, Output output)
+      throws IOException {
     if (yes) {
       return;
     }
-    output.prompt("Revert " + subject + "? [y/N] ");
+    output.prompt(question + "? [y/N] ");
     String answer = new BufferedReader(new InputStreamReader(invocation.in(), UTF_8)).readLine();
     if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-      throw CommandException.refused("nothing was reverted: answer y, or add --yes");
+      throw CommandException.refused("nothing was " + participle + ": answer y, or add --yes");
     }
   }
 }

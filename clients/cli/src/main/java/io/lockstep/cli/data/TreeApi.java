@@ -61,6 +61,25 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
     return explain(() -> api.call(request).json());
   }
 
+  /** As {@link #call}, for a request that needs nodes of version 0.6. */
+  Json edit(ApiRequest request) {
+    try {
+      return api.call(request).json();
+    } catch (LockstepException e) {
+      String message =
+          switch (e.code()) {
+            case "no-such-route", "method-not-allowed" ->
+                "the node is too old for this command: upgrade the nodes";
+            case "acl-denied" ->
+                "an ACL forbids this: give " + DigestOption.NAME + ", or ask an administrator";
+            case "node-not-empty" ->
+                "a node has children: 'tree delete --recursive' shows and deletes them";
+            default -> throw e;
+          };
+      throw new CommandException(Failures.of(e).status(), message + " (" + e.code() + ")");
+    }
+  }
+
   /** Returns a session with the first of its nodes, or null if it has ended. */
   @Nullable Json sessionIfAlive(String id, int limit) {
     try {

@@ -1,13 +1,18 @@
 package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.Color;
+import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Prints the nodes and sessions of ZooKeeper's tree for people. */
@@ -25,6 +30,31 @@ record TreeOutput(Output output, Times times) {
   /** The ACL in an object, as ZooKeeper's shell reads it: {@code world:anyone:cdrwa}. */
   static String acl(Json object) {
     return object.list("acl").stream().map(TreeOutput::entry).collect(Collectors.joining(","));
+  }
+
+  /** The inverse of {@link #acl}. A comma separates entries only after the letters of rights. */
+  static List<Json> parseAcl(String text) {
+    Matcher entry =
+        Pattern.compile("\\G\\s*(\\w+):(.*?):([cdrwa]*)\\s*(,|$)", Pattern.CASE_INSENSITIVE)
+            .matcher(text);
+    List<Json> entries = new ArrayList<>();
+    int end = 0;
+    for (; entry.find(); end = entry.end()) {
+      String letters = entry.group(3).toLowerCase(Locale.ROOT);
+      entries.add(
+          Json.object()
+              .put("scheme", entry.group(1).toLowerCase(Locale.ROOT))
+              .put("id", entry.group(2))
+              .put(
+                  "rights",
+                  RIGHTS.stream().filter(right -> letters.indexOf(right.charAt(0)) >= 0).toList()));
+    }
+    if (entries.isEmpty() || end < text.length()) {
+      throw CommandException.usage(
+          "--acl is not a list of SCHEME:ID:RIGHTS: give one such as"
+              + " world:anyone:r,sasl:kafka:cdrwa");
+    }
+    return entries;
   }
 
   private static String entry(Json entry) {
@@ -87,7 +117,8 @@ record TreeOutput(Output output, Times times) {
   }
 
   static Table sessions(List<Json> sessions) {
-    Table table = new Table("SESSION", "ADDRESS", "MEMBER", "USER", "TIMEOUT", "NODES", "STATE");
+    Table table =
+        new Table("SESSION", "ADDRESS", "MEMBER", "USER", "TIMEOUT", "NODES", "STATE", "TRANSPORT");
     for (Json session : sessions) {
       table.row(
           session.text("id"),
@@ -96,7 +127,8 @@ record TreeOutput(Output output, Times times) {
           session.text("user"),
           Fields.duration(session, "timeout_ms"),
           session.number("ephemeral_count"),
-          state(session));
+          state(session),
+          session.text("transport", ""));
     }
     return table;
   }
@@ -137,6 +169,7 @@ record TreeOutput(Output output, Times times) {
     fact("session", session.text("id"));
     fact("address", session.text("address"));
     fact("member", session.text("member"));
+    fact("transport", session.text("transport", ""));
     fact("user", session.text("user"));
     fact("timeout", Fields.duration(session, "timeout_ms"));
     fact("state", state(session));

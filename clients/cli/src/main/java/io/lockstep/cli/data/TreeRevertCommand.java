@@ -14,7 +14,9 @@ import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,10 +43,18 @@ public final class TreeRevertCommand extends ClusterCommand {
 
   @Option(
       names = "--to",
-      required = true,
       paramLabel = "WHEN",
       description = "The state to return to: " + PastPoint.FORMS + ".")
-  String to = "";
+  @Nullable String to;
+
+  @Option(
+      names = "--from-backup",
+      paramLabel = "FILE",
+      description =
+          "Return to the state in this backup instead. It needs the server's package. Versions and"
+              + " sequence numbers then continue only above those in the backup and the present"
+              + " tree.")
+  @Nullable Path backup;
 
   @Option(names = "--all", description = "Allow the path /, which covers every node.")
   boolean all;
@@ -61,6 +71,9 @@ public final class TreeRevertCommand extends ClusterCommand {
 
   @Override
   protected int run() throws IOException {
+    if ((to == null) == (backup == null)) {
+      throw CommandException.usage("give either --to or --from-backup");
+    }
     confirmation.check(output());
     if (path.equals("/") != all) {
       throw CommandException.usage(
@@ -70,7 +83,11 @@ public final class TreeRevertCommand extends ClusterCommand {
     }
     Times times = Times.of(invocation());
     TreeApi tree = new TreeApi(api(), output(), digest.credentials());
-    Json preview = preview(tree, PastPoint.parse("--to", to, times), times);
+    BackupNodes saved = backup == null ? null : new BackupNodes(tree, backup, path);
+    Json preview =
+        saved == null
+            ? preview(tree, PastPoint.parse("--to", Objects.requireNonNull(to), times), times)
+            : saved.preview(TreeApi.limit(limit));
     if (!output().isJson()) {
       print(preview, times);
       tree.noteHidden(preview, "node");
@@ -83,13 +100,17 @@ public final class TreeRevertCommand extends ClusterCommand {
       output().result(preview, "Nothing was changed.");
     } else {
       confirmation.require(Text.count(changes, "node"), invocation(), output());
-      Json done = apply(tree, preview);
+      Json done = saved == null ? apply(tree, preview) : saved.apply(preview);
       String nodes = Text.count(changed(done), "node");
       output().result(done, "Reverted " + nodes + " at revision " + done.number("revision") + ".");
       if (changed(done) < changes) {
         output().flush();
         String left = Text.count(changes - changed(done), "more node");
-        output().warn("the tree changed after the preview, so the revert skipped " + left);
+        String cause =
+            saved == null
+                ? "the tree changed after the preview"
+                : "a parent is missing, its ACL forbids children, or the tree has changed";
+        output().warn(cause + ", so the revert skipped " + left);
       }
     }
     return ExitStatus.OK;
@@ -109,7 +130,7 @@ public final class TreeRevertCommand extends ClusterCommand {
         throw e;
       }
       throw CommandException.refused(
-          "cannot revert to %s: %s. Give a later point"
+          "cannot revert to %s: %s. Give a later point, or --from-backup"
               .formatted(point.text(), Fields.historyStart(e.problem(), times)));
     }
   }

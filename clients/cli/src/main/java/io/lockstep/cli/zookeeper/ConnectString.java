@@ -1,6 +1,7 @@
 package io.lockstep.cli.zookeeper;
 
 import io.lockstep.cli.common.CommandException;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -24,6 +25,16 @@ record ConnectString(List<Host> hosts, String chroot) {
   }
 
   static ConnectString parse(String text) {
+    if (text.matches("(\\.{0,2}|~)/.*") && new File(text).exists()
+        || new File(text, "version-2").isDirectory() && text.contains("/")) {
+      throw CommandException.usage(
+          "'"
+              + text
+              + "' is a file or a directory, but the import reads from a server. Copy the data"
+              + " directory, write dataDir=COPY, dataLogDir=COPY_OF_LOG and clientPort=2199 to"
+              + " zoo.cfg, run 'zkServer.sh start-foreground ./zoo.cfg', and import from"
+              + " localhost:2199");
+    }
     if (text.contains("://") || text.split("/", 2)[0].contains("@")) {
       throw CommandException.usage(
           "CONNECT-STRING has a scheme or a user: give only servers, such as zk1:2181,zk2:2181");

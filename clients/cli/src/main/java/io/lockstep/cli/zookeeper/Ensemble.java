@@ -59,6 +59,7 @@ final class Ensemble implements AutoCloseable {
   private final List<Host> hosts;
   private final @Nullable SSLContext tls;
   private final List<String> credentials;
+  private final @Nullable SaslCredentials sasl;
   private final int timeoutMillis;
   private final Deque<Request> open = new ArrayDeque<>();
   private int openBytes;
@@ -67,7 +68,13 @@ final class Ensemble implements AutoCloseable {
   private int lastXid;
   private long lastZxid;
 
-  Ensemble(List<Host> hosts, @Nullable SSLContext tls, List<String> credentials, Duration timeout) {
+  Ensemble(
+      List<Host> hosts,
+      @Nullable SSLContext tls,
+      List<String> credentials,
+      @Nullable SaslCredentials sasl,
+      Duration timeout) {
+    this.sasl = sasl;
     this.hosts = hosts;
     this.tls = tls;
     this.credentials = credentials;
@@ -133,8 +140,7 @@ final class Ensemble implements AutoCloseable {
     if (reply.error() == AUTH_FAILED || reply.error() == NEEDS_SASL) {
       throw new CommandException(
           ExitStatus.NO_PERMISSION,
-          "ZooKeeper demands other credentials. The import has digests and certificates, but"
-              + " neither SASL nor Kerberos");
+          "ZooKeeper demands other credentials. For SASL or Kerberos, give --zookeeper-jaas");
     }
     if (reply.error() != Reply.OK
         && reply.error() != Reply.NO_NODE
@@ -181,6 +187,9 @@ final class Ensemble implements AutoCloseable {
             ServerConnection.open(
                 new InetSocketAddress(address, host.port()), tls, lastZxid, share);
         connection = server;
+        if (sasl != null) {
+          sasl.logIn(server, host.name());
+        }
         resume(server);
         return server;
       } catch (IOException e) {

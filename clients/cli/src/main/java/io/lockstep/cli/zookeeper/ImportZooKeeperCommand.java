@@ -9,6 +9,7 @@ import io.lockstep.client.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,6 +25,9 @@ import picocli.CommandLine.Option;
     },
     footer = "Example: lockstep import-zookeeper zk1:2181,zk2:2181,zk3:2181 --path /hbase")
 public final class ImportZooKeeperCommand extends ClusterCommand {
+  /** The import's own session is idle while a probe waits for a server. */
+  private static final int PROBE_MILLIS_MAX = 10_000;
+
   @Mixin final ZooKeeperOptions options = new ZooKeeperOptions();
 
   @Option(
@@ -35,14 +39,25 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
   @Option(names = "--dry-run", description = "Check both sides, and write nothing.")
   boolean dryRun;
 
+  @Option(
+      names = "--open-acls",
+      description = "Give each node the open ACL, for a ZooKeeper with skipACL=yes.")
+  boolean opensAcls;
+
   @Override
   protected int run() throws IOException, InterruptedException {
     ConnectString servers = ConnectString.parse(options.connectString);
     String top = servers.resolve(path);
     List<String> credentials = options.digests.credentials();
+    SSLContext tls = options.tlsContext();
+    SaslCredentials sasl =
+        options.jaas == null ? null : new SaslCredentials(options.jaas, options.service);
+    int timeoutMillis =
+        (int) Math.max(1, Math.min(PROBE_MILLIS_MAX, settings().timeout().toMillis()));
     try (Ensemble source =
-        new Ensemble(servers.hosts(), options.tlsContext(), credentials, settings().timeout())) {
-      TreeImport passes = new TreeImport(source, new ZnodeBatches.Target(api(), credentials), top);
+        new Ensemble(servers.hosts(), tls, credentials, sasl, settings().timeout())) {
+      TreeImport passes =
+          new TreeImport(source, new ZnodeBatches.Target(api(), credentials), top, opensAcls);
       Survey survey;
       try (Progress progress = output().progress(passes::progress)) {
         Consumer<String> warnings =
@@ -50,7 +65,9 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
               progress.erase();
               output().warn(message);
             };
-        survey = passes.check(warnings);
+        survey =
+            passes.check(
+                new SourceSettings(servers.hosts(), tls, timeoutMillis), sasl != null, warnings);
         checkClients(survey, warnings);
         if (!dryRun) {
           passes.copy(survey);
@@ -92,9 +109,21 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
             .put("bytes", survey.bytes())
             .put("ephemeral_nodes", survey.ephemerals())
             .put("sessions", survey.sessions())
-            .put("zxid", passes.zxid());
+            .put("zxid", passes.zxid())
+            .put("risks", survey.risks());
+    if (!survey.risks().isEmpty()) {
+      output()
+          .warn(
+              "clients may fail after the move: settle the "
+                  + Text.count(survey.risks().size(), "difference")
+                  + " above first");
+    }
     String nodes = Text.count(passes.nodes(), "node") + " of '" + top + "'";
     if (dryRun) {
+      output()
+          .note(
+              "ZooKeeper does not show its super users, the size of requests, or which nodes are"
+                  + " containers or have a TTL: such nodes become persistent");
       String size = Text.size(survey.bytes());
       output().result(result, "The " + nodes + " can move, and add " + size + " to the quota.");
       return;

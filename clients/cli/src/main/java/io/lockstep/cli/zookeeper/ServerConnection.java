@@ -41,6 +41,16 @@ final class ServerConnection implements AutoCloseable {
   static ServerConnection open(
       InetSocketAddress address, @Nullable SSLContext tls, long lastZxid, int timeoutMillis)
       throws IOException {
+    return open(address, tls, lastZxid, timeoutMillis, SESSION_MILLIS);
+  }
+
+  static ServerConnection open(
+      InetSocketAddress address,
+      @Nullable SSLContext tls,
+      long lastZxid,
+      int timeoutMillis,
+      int sessionMillis)
+      throws IOException {
     Socket plain = new Socket();
     try {
       plain.connect(address, timeoutMillis);
@@ -48,7 +58,7 @@ final class ServerConnection implements AutoCloseable {
       plain.setTcpNoDelay(true);
       ServerConnection connection =
           new ServerConnection(tls == null ? plain : secure(plain, address, tls));
-      connection.handshake(lastZxid);
+      connection.handshake(lastZxid, sessionMillis);
       return connection;
     } catch (IOException e) {
       plain.close();
@@ -69,8 +79,8 @@ final class ServerConnection implements AutoCloseable {
     return socket;
   }
 
-  private void handshake(long lastZxid) throws IOException {
-    write(frame(new ConnectRequest(0, lastZxid, SESSION_MILLIS, 0, new byte[16], false)));
+  private void handshake(long lastZxid, int wantedMillis) throws IOException {
+    write(frame(new ConnectRequest(0, lastZxid, wantedMillis, 0, new byte[16], false)));
     int length = readLength();
     if (length > HANDSHAKE_BYTES_MAX) {
       throw new IOException("the port does not speak ZooKeeper's protocol, or it needs TLS");

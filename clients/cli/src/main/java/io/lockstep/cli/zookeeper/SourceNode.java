@@ -21,7 +21,7 @@ record SourceNode(
   /** The subtree of ZooKeeper's own nodes. */
   static final String SYSTEM = "/zookeeper";
 
-  private static final List<ACL> OPEN = List.of(new ACL(31, new Id("world", "anyone")));
+  static final List<ACL> OPEN = List.of(new ACL(31, new Id("world", "anyone")));
   private static final List<String> RIGHTS = List.of("read", "write", "create", "delete", "admin");
 
   static String parentOf(String path) {

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The first pass of an import. It writes nothing, and names each node that cannot move. */
 final class Survey implements TreeWalk.Visitor {
-  private static final Set<String> SCHEMES = Set.of("world", "digest", "ip", "x509");
   private static final int DIFFERENCES_SHOWN_MAX = 20;
 
+  final Differences differences = new Differences();
   private final String top;
   private final long zxid;
   private final Consumer<String> warnings;
@@ -27,6 +27,7 @@ final class Survey implements TreeWalk.Visitor {
   private final Set<Long> sessions = new HashSet<>();
   private Json lastResponse = Json.object();
   private @Nullable String changed;
+  private List<String> risks = List.of();
   private long unreadable;
   private long unfit;
   private long different;
@@ -50,6 +51,7 @@ final class Survey implements TreeWalk.Visitor {
 
   @Override
   public void found(SourceNode node) throws InterruptedException {
+    differences.add(node);
     if (node.isEphemeral()) {
       leaveOut(node);
       return;
@@ -61,11 +63,23 @@ final class Survey implements TreeWalk.Visitor {
     if (!checkAcl(node)) {
       return;
     }
-    if (json.length > ZnodeBatches.NODE_BYTES_MAX || node.acl().size() > 1_000) {
-      refuse(node.path(), "is too large: the limits are 1 MiB of data and 256 entries in an ACL");
+    if (json.length > ZnodeBatches.NODE_BYTES_MAX && json.length > largeNodeBytesMax()
+        || node.acl().size() > 1_000) {
+      refuse(
+          node.path(),
+          "is too large: the limits are --zookeeper-request-max, 1 MiB by default, and 256 entries"
+              + " in an ACL");
     } else {
       batches.add(node.path(), json);
     }
+  }
+
+  /** A body has room for the node's limit on data, which each response names. */
+  private long largeNodeBytesMax() throws InterruptedException {
+    batches.finish();
+    long usual = 1 << 20;
+    return ZnodeBatches.NODE_BYTES_MAX
+        + (lastResponse.get("settings").number("request_bytes_max", usual) - usual) / 3 * 4;
   }
 
   private void leaveOut(SourceNode node) {
@@ -83,7 +97,7 @@ final class Survey implements TreeWalk.Visitor {
   private boolean checkAcl(SourceNode node) {
     for (ACL entry : node.acl()) {
       Id named = entry.getId();
-      if (!SCHEMES.contains(named.getScheme())) {
+      if (!Differences.SCHEMES.contains(named.getScheme())) {
         refuse(
             node.path(),
             "has an ACL with the scheme '" + named.getScheme() + "', which Lockstep lacks");
@@ -122,6 +136,7 @@ final class Survey implements TreeWalk.Visitor {
 
   private void compared(List<String> paths, Json response) {
     lastResponse = response;
+    differences.compared(response);
     bytes += response.number("bytes");
     historyBytes += response.number("history_bytes");
     List<Json> states = response.list("states");
@@ -142,15 +157,18 @@ final class Survey implements TreeWalk.Visitor {
     }
   }
 
-  /** Throws if the import cannot succeed. */
-  void finish() throws InterruptedException {
+  /** Names the differences, and throws if the import cannot succeed. */
+  void finish(SourceSettings source, boolean usesSasl) throws InterruptedException {
     batches.finish();
+    risks = differences.finish(source, usesSasl);
+    risks.forEach(warnings);
     if (unreadable > 0) {
       throw new CommandException(
           ExitStatus.NO_PERMISSION,
           "nothing was written, because the import may not read "
               + Text.count(unreadable, "node")
-              + ". Give --zookeeper-digest-file with the owners of these nodes, or a super user");
+              + ". Give --zookeeper-digest-file or --zookeeper-jaas with the owners of these nodes,"
+              + " or a super user");
     }
     if (unfit > 0) {
       throw CommandException.refused(
@@ -186,6 +204,11 @@ final class Survey implements TreeWalk.Visitor {
   /** A node that has changed in ZooKeeper during the pass; null if there is none. */
   @Nullable String changed() {
     return changed;
+  }
+
+  /** The reasons for which clients may fail after the import. */
+  List<String> risks() {
+    return risks;
   }
 
   /** The nodes that the import must write. */

@@ -14,6 +14,7 @@ final class TreeImport {
   private final Ensemble source;
   private final ZnodeBatches.Target target;
   private final String top;
+  private final boolean opensAcls;
   private volatile Supplier<String> progress = () -> "connecting to ZooKeeper";
   private long zxid;
   private long nodes;
@@ -22,7 +23,8 @@ final class TreeImport {
   private long unreadable;
   private long revision;
 
-  TreeImport(Ensemble source, ZnodeBatches.Target target, String top) {
+  TreeImport(Ensemble source, ZnodeBatches.Target target, String top, boolean opensAcls) {
+    this.opensAcls = opensAcls;
     this.source = source;
     this.target = target;
     this.top = top;
@@ -34,17 +36,19 @@ final class TreeImport {
   }
 
   /** Writes nothing, and throws if the import cannot succeed. */
-  Survey check(Consumer<String> warnings) throws IOException, InterruptedException {
+  Survey check(SourceSettings settings, boolean usesSasl, Consumer<String> warnings)
+      throws IOException, InterruptedException {
     zxid = source.sync();
     if (zxid > RevisionRaise.SOURCE_MAX) {
       throw CommandException.refused(
           "ZooKeeper's zxid is 0x" + Long.toHexString(zxid) + ", but Lockstep's limit is 2^52");
     }
     Survey survey = new Survey(top, zxid, source, target, warnings);
-    TreeWalk walk = new TreeWalk(source, survey);
+    TreeWalk walk = new TreeWalk(source, opensAcls, survey);
     progress = () -> "checking nodes: " + walk.nodes();
     walk.run(top);
-    survey.finish();
+    new TreeWalk(source, false, new SystemNodes(survey.differences)).run(SourceNode.SYSTEM);
+    survey.finish(settings, usesSasl);
     nodes = walk.nodes();
     fingerprint = walk.fingerprint();
     return survey;
@@ -82,7 +86,7 @@ final class TreeImport {
       String activity, String route, Survey survey, BiConsumer<List<String>, Json> listener)
       throws IOException, InterruptedException {
     ZnodeBatches batches = new ZnodeBatches(target, route, source, listener);
-    TreeWalk walk = new TreeWalk(source, new Unchanged(survey, batches));
+    TreeWalk walk = new TreeWalk(source, opensAcls, new Unchanged(survey, batches));
     long total = nodes;
     progress = () -> activity + " nodes: " + walk.nodes() + " of " + total;
     walk.run(top);
@@ -97,6 +101,24 @@ final class TreeImport {
         ("%s has changed in ZooKeeper during the import. Stop ZooKeeper's clients, wait until their"
                 + " sessions have ended, delete '%s' in Lockstep, and repeat the import")
             .formatted(what, top));
+  }
+
+  /** Reports the nodes below {@code /zookeeper}. */
+  private record SystemNodes(Differences differences) implements TreeWalk.Visitor {
+    @Override
+    public void found(SourceNode node) {
+      differences.addOfSystem(node);
+    }
+
+    @Override
+    public void denied(String path) {
+      if (path.startsWith(SourceNode.SYSTEM + "/") && !path.equals("/zookeeper/config")) {
+        differences.leftOut(path);
+      }
+    }
+
+    @Override
+    public void absent(String path) {}
   }
 
   /** Passes the nodes on as long as they are those of the first pass. */

@@ -42,6 +42,7 @@ final class TreeWalk {
   private record Listing(String prefix, Index left, InputArchive names) {}
 
   private final Ensemble source;
+  private final boolean opensAcls;
   private final Visitor visitor;
   private final Deque<Pending> pending = new ArrayDeque<>();
   private final Deque<Listing> listings = new ArrayDeque<>();
@@ -49,7 +50,9 @@ final class TreeWalk {
   private final AtomicLong nodes = new AtomicLong();
   private long fingerprint;
 
-  TreeWalk(Ensemble source, Visitor visitor) {
+  /** With {@code opensAcls}, each node gets the open ACL in place of its own. */
+  TreeWalk(Ensemble source, boolean opensAcls, Visitor visitor) {
+    this.opensAcls = opensAcls;
     this.source = source;
     this.visitor = visitor;
   }
@@ -125,7 +128,12 @@ final class TreeWalk {
       throws IOException, InterruptedException {
     Stat stat = content.getStat();
     SourceNode node =
-        new SourceNode(next.path, content.getData(), acl, stat, next.read == Read.ANCESTOR);
+        new SourceNode(
+            next.path,
+            content.getData(),
+            opensAcls ? SourceNode.OPEN : acl,
+            stat,
+            next.read == Read.ANCESTOR);
     if (!node.isEphemeral()) {
       fingerprint += node.fingerprint();
       nodes.addAndGet(node.isAncestor() ? 0 : 1);

@@ -23,6 +23,18 @@ final class ZooKeeperOptions {
   @Mixin DigestOption digests = new DigestOption();
 
   @Option(
+      names = "--zookeeper-jaas",
+      paramLabel = "FILE",
+      description = "Log in with DIGEST-MD5 or Kerberos, by the section Client of this file.")
+  @Nullable Path jaas;
+
+  @Option(
+      names = "--zookeeper-service",
+      paramLabel = "NAME",
+      description = "The first part of the servers' Kerberos principals (default: zookeeper).")
+  String service = "zookeeper";
+
+  @Option(
       names = "--zookeeper-tls",
       description = "Use TLS. Each option for a certificate or a store implies it.")
   boolean tls;

@@ -51,7 +51,7 @@ class EnsembleTest {
       hosts.add(new ConnectString.Host("127.0.0.1", server.getLocalPort()));
       Thread.ofPlatform().daemon().start(() -> serve(server, script));
     }
-    return new Ensemble(hosts, null, List.of(), timeout);
+    return new Ensemble(hosts, null, List.of(), null, timeout);
   }
 
   private static void serve(ServerSocket server, Script script) {
