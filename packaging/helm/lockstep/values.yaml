@@ -68,9 +68,14 @@ service:
 # The DNS domain of Kubernetes, for the names in certificates.
 clusterDomain: cluster.local
 
-# Opens port 2181 for ZooKeeper's clients, with TLS.
 zookeeper:
+  # Opens port 2181 for ZooKeeper's clients, with TLS.
   enabled: false
+  # Opens port 2180 for them, without TLS.
+  plain: false
+
+# Opens port 2379 for HTTP and etcd's API, without TLS.
+clientPlain: false
 
 # More options and variables for `lockstep node`, such as --timing=wan.
 extraArgs: []

@@ -32,7 +32,7 @@
 {{- end }}
 {{- end }}
 {{- range .Values.extraArgs }}
-{{- if regexMatch "^--(id|data|cluster|join|join-as|replace|abandon-cluster|client|client-url|peer|peer-address|tls|journal|zookeeper)=" . }}
+{{- if regexMatch "^--(id|data|cluster|join|join-as|replace|abandon-cluster|client|client-url|peer|peer-address|tls|journal|zookeeper|zookeeper-plain|client-plain)=" . }}
 {{- fail (printf "extraArgs has %s, but the chart controls this option: remove it" .) }}
 {{- end }}
 {{- if and $.Values.zones (hasPrefix "--zone=" .) }}

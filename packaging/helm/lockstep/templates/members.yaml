@@ -77,6 +77,12 @@ spec:
             {{- if $.Values.zookeeper.enabled }}
             - --zookeeper=0.0.0.0:2181
             {{- end }}
+            {{- if $.Values.zookeeper.plain }}
+            - --zookeeper-plain=0.0.0.0:2180
+            {{- end }}
+            {{- if $.Values.clientPlain }}
+            - --client-plain=0.0.0.0:2379
+            {{- end }}
             {{- with $zone }}
             - --zone={{ . }}
             {{- end }}
@@ -102,6 +108,12 @@ spec:
             - {name: peer, containerPort: 8500}
             {{- if $.Values.zookeeper.enabled }}
             - {name: zookeeper, containerPort: 2181}
+            {{- end }}
+            {{- if $.Values.zookeeper.plain }}
+            - {name: zookeeper-plain, containerPort: 2180}
+            {{- end }}
+            {{- if $.Values.clientPlain }}
+            - {name: client-plain, containerPort: 2379}
             {{- end }}
           resources: {{- toYaml $.Values.resources | nindent 12 }}
           # /livez and /readyz need no client certificate. A node that waits for others is alive, but not ready.

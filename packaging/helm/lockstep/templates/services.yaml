@@ -17,6 +17,12 @@ spec:
     {{- if .Values.zookeeper.enabled }}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
     {{- end }}
+    {{- if .Values.zookeeper.plain }}
+    - {name: zookeeper-plain, port: 2180, targetPort: zookeeper-plain}
+    {{- end }}
+    {{- if .Values.clientPlain }}
+    - {name: client-plain, port: 2379, targetPort: client-plain}
+    {{- end }}
 ---
 # Gives each pod a name, such as {{ $name }}-n1-0.{{ $name }}-peers. Names must resolve before the pods are ready, because nodes need each other to become ready.
 apiVersion: v1
@@ -33,4 +39,10 @@ spec:
     - {name: peer, port: 8500, targetPort: peer}
     {{- if .Values.zookeeper.enabled }}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
+    {{- end }}
+    {{- if .Values.zookeeper.plain }}
+    - {name: zookeeper-plain, port: 2180, targetPort: zookeeper-plain}
+    {{- end }}
+    {{- if .Values.clientPlain }}
+    - {name: client-plain, port: 2379, targetPort: client-plain}
     {{- end }}

@@ -13,7 +13,8 @@ tolerations: [{key: stateful, operator: Exists}]
 priorityClassName: system-cluster-critical
 podLabels: {team: platform}
 podAnnotations: {note: "a: {{ b }} # c"}
-zookeeper: {enabled: true}
+zookeeper: {enabled: true, plain: true}
+clientPlain: true
 extraArgs: [--timing=wan]
 extraEnv: [{name: LOCKSTEP_LOG_LEVEL, value: DEBUG}]
 extraVolumes: [{name: keys, configMap: {name: keys}}]

@@ -142,6 +142,17 @@ class HelmChartIT {
   }
 
   @Test
+  void plainPortsAreOpenOnlyOnRequest() throws Exception {
+    assertEquals(List.of(), all("(-plain)", user.run(TEMPLATE + "--set zookeeper.enabled=true")));
+    String objects = user.run(TEMPLATE + "--set zookeeper.plain=true,clientPlain=true");
+    assertEquals(
+        6, all("--(zookeeper-plain=0.0.0.0:2180|client-plain=0.0.0.0:2379)", objects).size());
+    assertEquals(
+        List.of("2180", "2379", "2180", "2379"),
+        all("port: (\\d+), targetPort: \\w+-plain", objects));
+  }
+
+  @Test
   void zooKeepersPortIsOpenOnlyOnRequest() throws Exception {
     assertEquals(List.of(), all("(?i)(zookeeper)", user.run(TEMPLATE)));
     String objects = user.run(TEMPLATE + "--set zookeeper.enabled=true");
