@@ -22,6 +22,7 @@ import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.GetEphemeralsResponse;
 import org.apache.zookeeper.proto.MultiHeader;
 import org.apache.zookeeper.proto.ReplyHeader;
+import org.apache.zookeeper.proto.SetSASLResponse;
 import org.apache.zookeeper.proto.SyncResponse;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.apache.zookeeper.proto.WhoAmIResponse;
@@ -50,6 +51,12 @@ public record Frame(int type, long zxid, Code error, List<Record> records) {
     } else if (header.getErr() == 0) {
       readInto(records, type, archive);
     }
+    if (header.getErr() != 0
+        && body.available() == Integer.BYTES
+        && (type == OpCode.sasl
+            || header.getErr() == Code.SESSIONCLOSEDREQUIRESASLAUTH.intValue())) {
+      readInto(records, OpCode.sasl, archive);
+    }
     Frame frame = new Frame(type, header.getZxid(), Code.get(header.getErr()), records);
     assertEquals(0, body.available(), () -> "bytes after " + frame);
     return frame;
@@ -70,6 +77,7 @@ public record Frame(int type, long zxid, Code error, List<Record> records) {
           case OpCode.sync -> new SyncResponse();
           case OpCode.getEphemerals -> new GetEphemeralsResponse();
           case OpCode.getAllChildrenNumber -> new GetAllChildrenNumberResponse();
+          case OpCode.sasl -> new SetSASLResponse();
           case OpCode.whoAmI -> new WhoAmIResponse();
           case OpCode.addWatch, OpCode.error -> new ErrorResponse();
           default -> null;

@@ -213,6 +213,33 @@ class ImportZooKeeperIT {
   }
 
   @Test
+  void dryRunNamesSkippedAclsSystemNodesLargeNodesAndLongTimeouts(@TempDir Path files)
+      throws Exception {
+    try (ZooKeeperProcess lax =
+            new ZooKeeperProcess(files, "-Dzookeeper.skipACL=yes", "-Djute.maxbuffer=4000000");
+        RawSession writer = RawSession.open(lax.port)) {
+      List<ACL> closed = List.of(new ACL(Perms.ALL, new Id("digest", "ann:hash")));
+      writer.require(Request.create("/lax", PERSISTENT, new byte[1], closed));
+      writer.require(Request.create("/zookeeper/mine", PERSISTENT));
+      writer.require(Request.create("/huge", PERSISTENT, new byte[2_000_000], OPEN_ACL_UNSAFE));
+
+      assertContains(
+          runOn(node, lax.address(), "--dry-run").failed(1),
+          "ignores ACLs",
+          "'/zookeeper/mine' is left out",
+          "'/huge' is too large",
+          "--zookeeper-request-max",
+          "timeouts of 60000 ms");
+      runOn(node, lax.address(), "--path=/lax", "--open-acls").ok();
+      assertEquals(OPEN_ACL_UNSAFE, target.getACL("/lax", null));
+      assertContains(runOn(node, files.resolve("data").toString()).failed(2), "zkServer.sh");
+    }
+    source.create("/strict", null, CREATOR_ALL_ACL, PERSISTENT);
+    assertEquals(
+        List.of(), run("/strict", digests, "--dry-run", "-o", "json").json().list("risks"));
+  }
+
+  @Test
   void interruptedImportGoesOn() throws Exception {
     create("/half", "/half/a", "/half/b");
     source.setACL("/half", READ_ACL_UNSAFE, 0);

@@ -143,7 +143,9 @@ public final class RawSession implements AutoCloseable {
     }
     RequestHeader request = unanswered.remove();
     assertEquals(request.getXid(), header.getXid(), "the xid of the next reply");
-    lastZxid = Math.max(lastZxid, header.getZxid());
+    if (header.getXid() != SET_WATCHES_XID) { // Lockstep answers that with the old zxid.
+      lastZxid = Math.max(lastZxid, header.getZxid());
+    }
     return Frame.read(request.getType(), header, frame);
   }
 

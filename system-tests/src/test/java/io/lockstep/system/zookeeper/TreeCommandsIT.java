@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Json;
 import io.lockstep.system.clients.cli.CliRun;
+import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +95,7 @@ class TreeCommandsIT {
       assertLines(holder, "The holder is /locks/orders/.*-lock-0+, .*", "session " + id);
       assertLines(holder, "address " + ADDRESS, "member n1", "timeout 6s", "/locks/alive .*");
       assertLines(holder, "0-lock-0+1 .* " + sessionOf(curator) + " .*");
-      assertLines(run("sessions"), id + " " + ADDRESS + " n1 anonymous 6s 2 active");
+      assertLines(run("sessions"), id + " " + ADDRESS + " n1 anonymous 6s 2 active plain");
       assertEquals(2, run("sessions", id, "-o", "json").json().list("ephemerals").size());
 
       assertLines(run("remove-session", "--wait", id), "The session and its nodes are gone.");
@@ -125,6 +127,49 @@ class TreeCommandsIT {
     curator.setData().forPath("/app/mode", "off".getBytes(UTF_8));
     assertLines(run("revert", "/app", "--to", before, "-y"), "update /app/mode", "- off", "\\+ on");
     assertLines(run("revert", "/app", "--to", before), "Nothing to revert.");
+  }
+
+  @Test
+  void editedSubtreeIsDeletedAfterAPreviewAndReturnsFromABackup(@TempDir Path files)
+      throws Exception {
+    run("create", "/saved/db/url", "one", "--parents", "--acl=world:anyone:rwa, x509:CN=a,O=b:r")
+        .ok();
+    run("set", "/saved/db/url", "two", "--if-version=1").failed(1);
+    run("set", "/saved/db/url", "twö", "--if-version=0").ok();
+    String last = curator.create().withMode(CreateMode.PERSISTENT_SEQUENTIAL).forPath("/saved/n");
+    String backup = files.resolve("tree.backup").toString();
+    CliRun.of(endpoint(), "backup", "save", backup).ok();
+    assertTrue(
+        launch(files, "backup", "verify", "--full", backup).matches("(?s).*Tree +\\d+ nodes.*"));
+    assertLines(CliRun.of(endpoint(), "status"), "Tree \\d+ nodes, \\d+ sessions?");
+    assertLines(CliRun.of(endpoint(), "usage"), "Tree \\d+ nodes, with .*");
+
+    assertTrue(run("delete", "/saved").failed(1).contains("--recursive"));
+    assertLines(
+        run("delete", "/saved", "-r", "--dry-run"), "delete /saved/db/url", "Nothing was changed.");
+    assertLines(run("delete", "/saved", "-r", "-y"), "Deleted 4 nodes .*");
+    assertNull(curator.checkExists().forPath("/saved"));
+
+    String[] revert = {
+      "tree", "revert", "/saved", "-y", "--from-backup", backup, "--endpoints", endpoint()
+    };
+    assertTrue(launch(files, revert).contains("Reverted 4 nodes"));
+    assertLines(
+        run("show", "/saved/db/url"), "twö", "version 2", "acl world:anyone:rwa,x509:CN=a,O=b:r");
+    assertTrue(
+        curator
+                .create()
+                .withMode(CreateMode.PERSISTENT_SEQUENTIAL)
+                .forPath("/saved/n")
+                .compareTo(last)
+            > 0);
+    assertTrue(launch(files, revert).contains("Nothing to revert"));
+  }
+
+  private static String launch(Path folder, String... arguments) throws Exception {
+    try (Program program = new Program(folder, Launcher.PATH, List.of(arguments))) {
+      return program.ok();
+    }
   }
 
   private static CuratorFramework connect(int timeoutMillis) {
