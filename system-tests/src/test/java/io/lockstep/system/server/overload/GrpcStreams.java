@@ -61,11 +61,16 @@ final class GrpcStreams implements AutoCloseable {
     return client;
   }
 
+  /** A client may close before it has sent a refused body. Vert.x would log that as an error. */
   private HttpClient newClient() {
-    return vertx.createHttpClient(
-        new HttpClientOptions()
-            .setProtocolVersion(HttpVersion.HTTP_2)
-            .setHttp2ClearTextUpgrade(false));
+    return vertx
+        .httpClientBuilder()
+        .with(
+            new HttpClientOptions()
+                .setProtocolVersion(HttpVersion.HTTP_2)
+                .setHttp2ClearTextUpgrade(false))
+        .withConnectHandler(connection -> connection.exceptionHandler(_ -> {}))
+        .build();
   }
 
   private static Future<HttpClientRequest> open(

@@ -15,6 +15,7 @@ import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
+import io.lockstep.testing.LogsError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * -Dstories.rate=1000 -Dstories.seconds=60} for the full length.
  */
 @Execution(ExecutionMode.SAME_THREAD)
+@LogsError("the disk is full")
 class FullDiskIT {
   private static final int RATE = Integer.getInteger("stories.rate", 50);
   private static final Duration AWAY = Duration.ofSeconds(Long.getLong("stories.seconds", 5));
