@@ -83,6 +83,10 @@ final class ClusterOptions {
         LockstepCluster.of(home, basePort + 20, nodes), basePort + 40);
   }
 
+  LockstepCluster baseline(Path otherHome, int nodes) {
+    return LockstepCluster.baseline(otherHome, basePort + 70, nodes);
+  }
+
   EtcdCluster etcd(String program, int nodes) {
     return new EtcdCluster(program, basePort + 100, nodes);
   }
@@ -94,14 +98,20 @@ final class ClusterOptions {
   /** Prepares Lockstep, and prints the machine and Lockstep's version. */
   void begin() throws IOException {
     printMachine();
-    if (!noPrepare) {
-      String launcher = home.resolve("bin").resolve("lockstep").toString();
-      if (new ProcessBuilder(launcher, "prepare").inheritIO().start().onExit().join().exitValue()
-          != 0) {
-        throw new IOException(launcher + " prepare failed");
-      }
-    }
+    prepare(home);
     print("Lockstep: " + lockstep(1).version());
+  }
+
+  /** Builds a checkout and trains its class cache, unless the user has declined that. */
+  void prepare(Path checkout) throws IOException {
+    if (noPrepare) {
+      return;
+    }
+    String launcher = checkout.resolve("bin").resolve("lockstep").toString();
+    if (new ProcessBuilder(launcher, "prepare").inheritIO().start().onExit().join().exitValue()
+        != 0) {
+      throw new IOException(launcher + " prepare failed");
+    }
   }
 
   /** Compares Lockstep with those of the other products that can start. Returns the exit status. */

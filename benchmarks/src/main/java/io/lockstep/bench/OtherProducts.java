@@ -1,9 +1,12 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.cluster.Cluster;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that choose the columns beside Lockstep's own. */
@@ -20,9 +23,20 @@ final class OtherProducts {
               + " Lockstep)")
   private List<String> without = List.of();
 
+  @Option(
+      names = "--baseline",
+      paramLabel = "DIR",
+      description = "another checkout or release of Lockstep, to measure in turns with this one")
+  private @Nullable Path baseline;
+
   /** For each chosen product, a function from the number of nodes to a cluster. */
-  List<IntFunction<Cluster>> chosen(ClusterOptions options) {
+  List<IntFunction<Cluster>> chosen(ClusterOptions options) throws IOException {
     List<IntFunction<Cluster>> others = new ArrayList<>();
+    Path otherHome = baseline;
+    if (otherHome != null) {
+      options.prepare(otherHome);
+      others.add(nodes -> options.baseline(otherHome, nodes));
+    }
     if (includes("zookeeper-port")) {
       others.add(options::lockstepForZookeeperClients);
     }

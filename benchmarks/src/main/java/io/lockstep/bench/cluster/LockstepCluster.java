@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** Nodes of Lockstep, started by its launcher. */
 public final class LockstepCluster implements Cluster {
   private static final int PEER_PORT_OFFSET = 10;
+  private static final String PRODUCT = "Lockstep";
   private static final String USER = "bench";
 
+  private final String product;
   private final String launcher;
   private final int nodes;
   private final int port;
@@ -28,7 +30,13 @@ public final class LockstepCluster implements Cluster {
   private final @Nullable Path certificates;
 
   private LockstepCluster(
-      String launcher, int port, int nodes, @Nullable Path certificates, boolean relayed) {
+      String product,
+      String launcher,
+      int port,
+      int nodes,
+      @Nullable Path certificates,
+      boolean relayed) {
+    this.product = product;
     this.launcher = launcher;
     this.relayed = relayed;
     this.nodes = nodes;
@@ -38,7 +46,12 @@ public final class LockstepCluster implements Cluster {
 
   /** The nodes use the 20 ports from {@code port} on. */
   public static LockstepCluster of(Path home, int port, int nodes) {
-    return new LockstepCluster(launcher(home), port, nodes, null, false);
+    return new LockstepCluster(PRODUCT, launcher(home), port, nodes, null, false);
+  }
+
+  /** Nodes of another version, with a column of their own. */
+  public static LockstepCluster baseline(Path home, int port, int nodes) {
+    return new LockstepCluster("Baseline", launcher(home), port, nodes, null, false);
   }
 
   private static String launcher(Path home) {
@@ -57,7 +70,7 @@ public final class LockstepCluster implements Cluster {
     }
     String out = certificates.resolve(USER).toString();
     Commands.run(launcher, "certs", "user", USER, "--ca", ca, "--out", out);
-    return new LockstepCluster(launcher, port, NODES, certificates, false);
+    return new LockstepCluster(PRODUCT, launcher, port, NODES, certificates, false);
   }
 
   public static String id(int node) {
@@ -66,7 +79,7 @@ public final class LockstepCluster implements Cluster {
 
   @Override
   public String product() {
-    return "Lockstep";
+    return product;
   }
 
   @Override
@@ -117,7 +130,7 @@ public final class LockstepCluster implements Cluster {
 
   @Override
   public LockstepCluster behindRelays() {
-    return new LockstepCluster(launcher, port, nodes, certificates, true);
+    return new LockstepCluster(product, launcher, port, nodes, certificates, true);
   }
 
   @Override

@@ -83,8 +83,10 @@ public final class Comparison {
       // A start is short, and contains a random election timeout, so it gets more rounds.
       inRounds("start", servers(products.apply(1)), 3 * effort.rounds() + 1, rounds::start);
     }
-    if (works.contains(Work.EXPIRY) && clusters.getFirst() instanceof LockstepCluster lockstep) {
-      report.attempt("mass expiry", () -> measureExpiry(lockstep));
+    for (Cluster cluster : clusters) {
+      if (works.contains(Work.EXPIRY) && cluster instanceof LockstepCluster lockstep) {
+        report.attempt("mass expiry", () -> measureExpiry(lockstep));
+      }
     }
     if (works.contains(Work.RESTART) || works.contains(Work.MEMBER_RESTART)) {
       report.attempt("restarts", this::measureRestarts);
