@@ -27,7 +27,7 @@ class Replication {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /** A follower hears nothing until a message is complete, so a thin link needs short ones. */
-  private static final int SLICE_BYTES_MAX = 128 << 10;
+  private static final int SLICE_BYTES_MIN = 128 << 10;
 
   /** The window of a follower that is behind, before its rate is known. */
   private static final long CATCH_UP_BYTES_MIN = 512 << 10;
@@ -357,7 +357,7 @@ class Replication {
   private void probe(Peer peer, Probe probe) {
     long next = probe.next();
     boolean inMemory = next >= log.tailFirst() && next <= log.lastIndex();
-    List<Entry> entries = inMemory ? slice(next) : List.of();
+    List<Entry> entries = inMemory ? slice(peer, next) : List.of();
     probe.sent(next - 1 + entries.size());
     send(peer, next, entries);
   }
@@ -365,7 +365,7 @@ class Replication {
   private void streamNext(Peer peer, Replicate replicate) {
     long next = replicate.next();
     if (next >= log.tailFirst()) {
-      stream(peer, replicate, slice(next));
+      stream(peer, replicate, slice(peer, next));
     } else {
       peer.readFrom = next;
       int bytesMax = member.options.appendBytesMax();
@@ -383,8 +383,10 @@ class Replication {
     send(peer, next, entries);
   }
 
-  private List<Entry> slice(long from) {
-    int bytesMax = Math.min(member.options.appendBytesMax(), SLICE_BYTES_MAX);
+  /** A message may take an eighth of the election timeout, at the follower's recent rate. */
+  private List<Entry> slice(Peer peer, long from) {
+    long fitting = Math.max(SLICE_BYTES_MIN, recentBytes(peer, 0) / 8);
+    int bytesMax = (int) Math.min(member.options.appendBytesMax(), fitting);
     return log.slice(from, log.lastIndex() + 1, bytesMax);
   }
 

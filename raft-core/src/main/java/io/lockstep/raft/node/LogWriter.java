@@ -269,8 +269,8 @@ final class LogWriter {
         case LogOperation.Append append -> written += append(append);
         case LogOperation.Truncate(long fromIndex) -> {
           if (keptFrom > 0) {
-            compact(
-                keptFrom); // The store deletes nothing between a truncation and the next append.
+            // The store deletes nothing between a truncation and the next append.
+            compact(keptFrom);
             keptFrom = 0;
           }
           log.truncateFrom(fromIndex);
