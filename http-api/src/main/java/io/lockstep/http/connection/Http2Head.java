@@ -4,8 +4,10 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValidationUtil;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The method, target and headers of an HTTP/2 request. */
@@ -52,8 +54,9 @@ final class Http2Head {
     if (path.length() > limit.targetBytesMax()) {
       return RequestDefect.TARGET_TOO_LONG;
     }
+    Set<Http2Headers.PseudoHeaderName> seen = EnumSet.noneOf(Http2Headers.PseudoHeaderName.class);
     for (Map.Entry<CharSequence, CharSequence> header : headers) {
-      if (!isAllowed(header.getKey(), header.getValue())) {
+      if (!isAllowed(header.getKey(), header.getValue(), seen)) {
         return RequestDefect.MALFORMED;
       }
     }
@@ -61,13 +64,14 @@ final class Http2Head {
   }
 
   /** RFC 9113, 8.2 and 8.3. */
-  private boolean isAllowed(CharSequence name, CharSequence value) {
+  private static boolean isAllowed(
+      CharSequence name, CharSequence value, Set<Http2Headers.PseudoHeaderName> seen) {
     if (name.isEmpty() || HttpHeaderValidationUtil.validateValidHeaderValue(value) >= 0) {
       return false;
     }
     if (Http2Headers.PseudoHeaderName.hasPseudoHeaderFormat(name)) {
       Http2Headers.PseudoHeaderName pseudo = Http2Headers.PseudoHeaderName.getPseudoHeader(name);
-      return pseudo != null && pseudo.isRequestOnly() && headers.getAll(name).size() == 1;
+      return pseudo != null && pseudo.isRequestOnly() && seen.add(pseudo);
     }
     return HttpHeaderValidationUtil.validateToken(name) < 0
         && lowerCase(name).contentEquals(name)
@@ -118,7 +122,8 @@ final class Http2Head {
   }
 
   List<String> all(CharSequence name) {
-    return headers.getAll(lowerCase(name)).stream().map(CharSequence::toString).toList();
+    List<CharSequence> values = headers.getAll(lowerCase(name));
+    return values.isEmpty() ? List.of() : values.stream().map(CharSequence::toString).toList();
   }
 
   long bodyLength() {
