@@ -88,7 +88,7 @@ public final class RequestDispatcher {
 
   /** Ends the open requests whose clients have lost their token or a permission. */
   private void recheck(AccessControl access) {
-    if (!rechecking && (access.isEnforced() || parts.tls() != null)) {
+    if (!rechecking && (access.isEnforced() || parts.tls() != null || parts.isPlainPort())) {
       List<Exchange> open = new ArrayList<>();
       connections.values().forEach(connection -> connection.addExchangesTo(open));
       rechecking = true;

@@ -126,7 +126,14 @@ public final class RequestAccess {
     boolean isAllowed = isAllowed(present, check, missing);
     // The log entry of a command names the client, so this node must identify the client first.
     boolean isNamed = !(check instanceof AccessCheck.ForCommand) || client.isCertain();
-    if (isAllowed && isNamed && levelRefusal(present.level(), check) == null) {
+    // Outside the mode enforce, the state machine would not notice that the token is revoked.
+    boolean needsCurrentState =
+        guardedAtPlainPort(check) != null
+            && !control().coordinator().local().within(REVOKED_MILLIS_MAX);
+    if (isAllowed
+        && isNamed
+        && !needsCurrentState
+        && levelRefusal(present.level(), check) == null) {
       if (missing != null) {
         count(missing); // The mode observe tolerates it.
       }
@@ -232,6 +239,12 @@ public final class RequestAccess {
           }
         });
     return guarded.isEmpty() ? null : guarded.getFirst();
+  }
+
+  /** Whether this request needs a token in every mode, because it has come without TLS. */
+  boolean isGuardedAtPlainPort() {
+    return exchange.serverContext().isPlainPort()
+        && checks.stream().anyMatch(check -> guardedAtPlainPort(check) != null);
   }
 
   private static boolean administers(Need need) {

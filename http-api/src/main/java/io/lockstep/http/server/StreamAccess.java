@@ -130,7 +130,9 @@ public final class StreamAccess {
 
   /** The error if {@code view} refuses the client; null if it does not. */
   private @Nullable Problem refusal(KvView view) {
-    if (view.access().mode() != AuthMode.ENFORCE && !client.needsToken()) {
+    if (view.access().mode() != AuthMode.ENFORCE
+        && !client.needsToken()
+        && !access.isGuardedAtPlainPort()) {
       return null;
     }
     if (view.access() == checkedWith && client.tokenRefusal(view) == null) {

@@ -3,13 +3,17 @@ package io.lockstep.http.openapi;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.TestCertificates;
 import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.http.fixture.Trio;
+import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.openapi.Description.Operation;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
@@ -66,6 +70,50 @@ class PlainPortTest {
     for (Operation operation : description.operations()) {
       if (operation.node().path("x-needs").isArray()) {
         assertEquals(401, send(operation), operation::toString);
+      }
+    }
+  }
+
+  @Test
+  void revokedTokenEndsItsBackup() throws IOException {
+    String saver =
+        users.user(
+            "saver", new Permission(ObjectKind.BACKUP, Permission.ALL_NAMES, true, false, false));
+    for (int i = 0; i < 60; i++) {
+      assertEquals(201, plain.put("/v1/kv/" + i, "x".repeat(500_000)).status());
+    }
+    try (RawHttpClient.Connection backup = plain.connect()) {
+      backup.send("GET", "/v1/backup", new byte[0], saver);
+      assertEquals(200, backup.head().status());
+      users.apply(new AccessChange.RemoveUser("saver"));
+      assertThrows(
+          IOException.class,
+          () -> {
+            while (backup.chunk().length > 0) {}
+          });
+    }
+  }
+
+  @Test
+  void followerThatHasMissedARevocationForwardsNoChange() throws IOException {
+    try (Trio trio = new Trio()) {
+      TestUsers atLeader = new TestUsers(trio.leader);
+      String token =
+          atLeader.user(
+              "ops", new Permission(ObjectKind.CLUSTER, Permission.ALL_NAMES, true, true, true));
+      RawHttpClient lagging =
+          new RawHttpClient(trio.follower.http.openPlainPort("127.0.0.1", 0).await());
+      String body = "{\"idle_locks_max\":5000}";
+      assertEquals(200, lagging.post("/v1/cluster/limits", body, token).status());
+      Runnable resume = trio.follower.pauseApplying();
+      try {
+        atLeader.apply(new AccessChange.RemoveUser("ops"));
+        Waiting.until("the state is old", () -> !trio.follower.coordinator.local().within(2_000));
+        RawHttpClient.Response response =
+            lagging.post("/v1/cluster/limits", body, token, "Request-Timeout: 1s");
+        assertEquals("not_applied", response.json().path("outcome").asText(), response.text());
+      } finally {
+        resume.run();
       }
     }
   }
