@@ -1,5 +1,7 @@
 package io.lockstep.http.tree;
 
+import io.lockstep.http.request.HeaderNames;
+import io.lockstep.http.request.IdempotencyKey;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
@@ -159,7 +161,7 @@ public final class SubtreesResource implements Resource {
     }
 
     private boolean add(Znode node, boolean mayDelete) {
-      if (!mayDelete) {
+      if (!mayDelete && !isRetry()) {
         throw refusal(TreeError.NO_AUTH);
       }
       steps.add(new TreeStep.Delete(node.path(), TreeStep.ANY_VERSION));
@@ -167,6 +169,14 @@ public final class SubtreesResource implements Resource {
       weight +=
           NODE_WEIGHT + node.key().length() + node.acl().weightBytes() + ofParent.weightBytes();
       return weight < STEP_WEIGHT_MAX;
+    }
+
+    /** A retry gets the answer to its first attempt, whatever protects the remaining nodes. */
+    private boolean isRetry() {
+      String key = reader.exchange.single(HeaderNames.IDEMPOTENCY_KEY);
+      return key != null
+          && reader.view.request(reader.exchange.identity().user(), IdempotencyKey.parse(key))
+              != null;
     }
 
     private void submit(boolean isLast) {

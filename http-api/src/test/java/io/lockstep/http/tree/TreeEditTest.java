@@ -36,6 +36,16 @@ class TreeEditTest extends TreeTestBase {
   }
 
   @Test
+  void retryOfADeletionGetsItsAnswerAlthoughAnAclProtectsTheRest() throws IOException {
+    String route = "subtrees/a?preview_revision=" + client.create("/a", "");
+    call(200, "DELETE", route, "", "Idempotency-Key: one");
+    client.create("/a", "", TreeWriter.ONLY_ANN);
+    client.create("/a/hidden", "");
+    assertEquals(1, call(200, "DELETE", route, "", "Idempotency-Key: one").get("deleted").asInt());
+    call(403, "DELETE", route, "", "Idempotency-Key: two");
+  }
+
+  @Test
   void nodeThatIsNewerThanThePreviewStopsTheDeletion() throws IOException {
     client.create("/a", "");
     long seen = client.create("/a/old", "");
