@@ -12,6 +12,7 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.ProcessCertificates;
 import io.lockstep.system.harness.Program;
+import io.lockstep.system.harness.Recurring;
 import io.lockstep.system.harness.TestJvmOptions;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.ClientCnxnSocketNetty;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -225,6 +227,36 @@ class PortsIT {
     }
     Program.until(
         "the log names the setting", () -> follower.logText().contains("--zookeeper-request-max"));
+    cluster.awaitEqualHashes();
+  }
+
+  @Test
+  void writesInPartsApplyOnceWhileTheLeaderChanges() throws Exception {
+    AtomicInteger transfers = new AtomicInteger();
+    try (RawSession session = RawSession.open(PLAIN.getFirst())) {
+      session.require(Request.create("/parts", CreateMode.PERSISTENT));
+      Recurring moves =
+          Recurring.start(
+              "transfers",
+              self -> {
+                TestNodeProcess leader = cluster.leader();
+                String body = "{\"to\":\"" + cluster.except(leader).getFirst().id + "\"}";
+                if (Curl.administrate(leader.data, "POST", "/v1/cluster:transfer-leadership", body)
+                    .endsWith(" 200")) {
+                  transfers.incrementAndGet();
+                }
+                self.pause(500);
+              });
+      try {
+        for (int version = 0; transfers.get() < 3; version++) {
+          assertTrue(version < 200, "the leader does not change");
+          Request write = Request.setData("/parts", new byte[3 << 20], Request.ANY_VERSION);
+          assertEquals(version + 1, session.require(write).body(Stat.class).getVersion());
+        }
+      } finally {
+        moves.end();
+      }
+    }
     cluster.awaitEqualHashes();
   }
 

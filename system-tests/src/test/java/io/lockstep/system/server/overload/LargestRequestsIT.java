@@ -85,6 +85,19 @@ class LargestRequestsIT {
   }
 
   @Test
+  void noNodeOfTheHighestLimitStallsANode(@TempDir Path directory) throws Exception {
+    try (CheckedCluster cluster = new CheckedCluster(directory)) {
+      cluster
+          .founder
+          .withZooKeeper()
+          .argument("--zookeeper-request-max", "16MB")
+          .environment("LOCKSTEP_HEAP", "1g");
+      cluster.local.startAll();
+      new LargestTreeRoutes(cluster).sendNodeOf(16 << 20);
+    }
+  }
+
+  @Test
   void stalledClientsOfZooKeepersProtocolDoNotFillTheHeap(@TempDir Path directory)
       throws Exception {
     try (CheckedCluster cluster = new CheckedCluster(directory)) {

@@ -62,6 +62,21 @@ final class LargestTreeRoutes {
     cluster.assertNoFaults();
   }
 
+  void sendNodeOf(int bytes) throws IOException {
+    change(
+        session -> {
+          session.require(Request.create("/huge", CreateMode.PERSISTENT));
+          session.require(LargestTreeRequests.writeOfLength("/huge", bytes - 1));
+        });
+    send(
+        "PUT",
+        "nodes/huge",
+        "{\"data_base64\":\""
+            + Base64.getEncoder().encodeToString(new byte[bytes]).replace('A', 'w')
+            + "\"}");
+    cluster.assertNoFaults();
+  }
+
   /** The preview takes more than one batch of paths, and the revert several steps. */
   private void manyChildren() throws IOException {
     long good =
