@@ -25,6 +25,7 @@ public final class ApiDescription {
           "changes",
           "leases",
           "locks",
+          "lock-reports",
           "semaphores",
           "elections",
           "gates",

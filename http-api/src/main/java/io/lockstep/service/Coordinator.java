@@ -15,6 +15,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.LeaseView;
+import io.lockstep.kv.lock.DeadlockSearch;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.raft.MembershipChange;
 import io.lockstep.raft.NodeId;
@@ -56,6 +57,7 @@ public final class Coordinator {
   private final LatchWaits latchWaits;
   private final LockWaits lockWaits;
   private final TicketWaits ticketWaits;
+  private final DeadlockMonitor deadlocks;
   private final DisconnectReports disconnectReports;
   private final Housekeeping housekeeping;
   private final MembershipRequests membership;
@@ -78,6 +80,7 @@ public final class Coordinator {
     latchWaits = new LatchWaits(parts.service(), parts.views(), sweeper, options);
     lockWaits = new LockWaits(parts, options, router, sweeper, SERVICE_PRINCIPAL);
     ticketWaits = new TicketWaits(parts, options, router, reads, sweeper, SERVICE_PRINCIPAL);
+    deadlocks = new DeadlockMonitor(parts, router);
     membership = new MembershipRequests(parts, sweeper);
     disconnectReports = new DisconnectReports(parts, router, SERVICE_PRINCIPAL);
     memberReports = new MemberReports(parts);
@@ -262,6 +265,11 @@ public final class Coordinator {
     return memberReports;
   }
 
+  /** The result of this node's last search for deadlocks. */
+  public DeadlockSearch.Found deadlocks() {
+    return deadlocks.found();
+  }
+
   /** Whether the log disk of this node has more free space than its reserve, as writes require. */
   public boolean hasRoom() {
     return Admission.hasRoom(parts.raft(), RequestPriority.WRITE);
@@ -314,6 +322,7 @@ public final class Coordinator {
   public void published() {
     lockWaits.published();
     ticketWaits.published();
+    deadlocks.published();
     revisionWaits.published();
     latchWaits.published();
     for (Runnable listener : listeners) {

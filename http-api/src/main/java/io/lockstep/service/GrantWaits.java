@@ -105,7 +105,7 @@ final class GrantWaits<W> {
     Set<LeaseId> changed = new LinkedHashSet<>();
     if (waits.isEmpty()) {
       events.skipTo(view.revision());
-    } else if (events.forEachLease(view, changed::add)) {
+    } else if (events.forEachLease(view, changed::add) && !hasBrokenDeadlock(view)) {
       view.waiters().unconfirmedSince(checkedIndex, changed::add);
       changed.forEach(lease -> unchecked.addAll(all(lease)));
       checkStep();
@@ -113,6 +113,11 @@ final class GrantWaits<W> {
       checkAll();
     }
     checkedIndex = view.appliedIndex();
+  }
+
+  /** No event names the lease of a waiter that has failed in a deadlock. */
+  private boolean hasBrokenDeadlock(KvView view) {
+    return view.waiters().intents().lastBrokenIndex() > checkedIndex;
   }
 
   /** Checks all waits: a step at once, and the others in later tasks. */

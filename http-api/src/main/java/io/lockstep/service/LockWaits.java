@@ -272,10 +272,15 @@ final class LockWaits implements Sweeper.Task {
         && wait.answer(new SubmissionResult.Done(applied, timing, countedFromNanos));
   }
 
-  /** Answers that the request was not granted in time, or that its lease has ended. */
+  /** Answers that the request was not granted in time, was in a deadlock, or has lost its lease. */
   private static void answerTimeout(LockWait wait, KvView view) {
     Timing timing = wait.timing;
-    if (wait.acquire.leaseSource() instanceof LeaseSource.ExistingLease(LeaseId lease)
+    if (wait.ticket != null && view.ticket(wait.ticket) instanceof Failure.Deadlock deadlock) {
+      answer(
+          wait,
+          new AppliedResult(view.appliedIndex(), view.revision(), false, deadlock),
+          OptionalLong.empty());
+    } else if (wait.acquire.leaseSource() instanceof LeaseSource.ExistingLease(LeaseId lease)
         && view.lease(lease, 0) == null) {
       Failure ended = view.missingLeaseFailure(lease);
       answer(

@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
@@ -183,6 +184,7 @@ final class ProposalRouter {
       case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _, DeleteGroup _ -> null;
       case GiveBackShards _, DrainWorkers _ -> null;
+      case BreakDeadlock _ -> null;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
       case RemoveSession _, RevertNodes _, ImportNodes _, EditNodes _, AddPart _ -> null;
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> null;

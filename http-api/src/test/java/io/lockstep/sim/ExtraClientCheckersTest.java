@@ -49,7 +49,7 @@ class ExtraClientCheckersTest {
 
   private void lock(LockChange change, LockMode mode, long token, long lease) {
     holders.lock(
-        new Event.OfLock(token, 0, change, NAME, mode, token, "o", lease(lease), 0, ""), 10);
+        new Event.OfLock(token, 0, change, NAME, mode, token, "o", lease(lease), 0, "", null), 10);
   }
 
   @Test
@@ -109,7 +109,17 @@ class ExtraClientCheckersTest {
   private void changeLock(LockName name, LockChange change, long token, long lease, long stamp) {
     holders.lock(
         new Event.OfLock(
-            token, 0, change, name.text(), LockMode.EXCLUSIVE, token, "o", lease(lease), 0, ""),
+            token,
+            0,
+            change,
+            name.text(),
+            LockMode.EXCLUSIVE,
+            token,
+            "o",
+            lease(lease),
+            0,
+            "",
+            null),
         stamp);
   }
 
@@ -169,7 +179,8 @@ class ExtraClientCheckersTest {
 
   private void permits(LockChange change, long token, long lease, long permits, long held) {
     holders.semaphore(
-        new Event.OfSemaphore(token, 0, change, NAME, token, "o", lease(lease), permits, held, 0),
+        new Event.OfSemaphore(
+            token, 0, change, NAME, token, "o", lease(lease), permits, held, 0, null),
         10);
   }
 

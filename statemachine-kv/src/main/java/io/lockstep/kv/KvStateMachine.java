@@ -6,6 +6,7 @@ import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.snapshot.KvSnapshot;
+import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.spi.ChunkSource;
@@ -24,6 +25,7 @@ import java.io.IOException;
 public final class KvStateMachine implements StateMachine<AppliedResult> {
   private final EntryApplier applier;
   private final Runnable onPublish;
+  private volatile Listener listener = (term, result, log, revisionBefore) -> {};
   private State state = State.EMPTY;
   private long accessIndex;
   private volatile KvView view = new KvView(state);
@@ -50,6 +52,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     if (step.state().access().table() != state.access().table()) {
       accessIndex = entry.index();
     }
+    listener.applied(entry.term(), step.applied(), step.state().log(), state.revision());
     state = step.state();
     return step.applied();
   }
@@ -105,5 +108,16 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   /** The state that was published last. */
   public KvView view() {
     return view;
+  }
+
+  /** Sets the only listener. */
+  public void setListener(Listener changed) {
+    listener = changed;
+  }
+
+  /** Sees each entry on the thread that applies it, also during a replay. It must not block. */
+  public interface Listener {
+    /** The entry has created the revisions of {@code log} after {@code revisionBefore}. */
+    void applied(long term, AppliedResult result, EventLog log, long revisionBefore);
   }
 }

@@ -4,16 +4,20 @@ import io.lockstep.kv.apply.LockResults;
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.Command.LockAcquire;
+import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.lock.DeadlockSearch;
 import io.lockstep.kv.lock.Grant;
+import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaiterStatus;
+import io.lockstep.kv.quota.TicketOwners;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -96,5 +100,26 @@ public final class WaiterQueries {
    */
   public List<Server> waitingServers() {
     return state.tickets().servers();
+  }
+
+  public IntentTable intents() {
+    return state.intents();
+  }
+
+  /** Begins a search for the deadlocks of this state. */
+  public DeadlockSearch deadlocks() {
+    return new DeadlockSearch(
+        state.locks(),
+        state.tickets(),
+        state.intents(),
+        ticket -> {
+          TicketOwners.Owner owner = state.access().tickets().owners().get(ticket);
+          return owner == null ? "" : owner.user();
+        });
+  }
+
+  /** Whether a cycle that a search has found in an earlier state still exists. */
+  public boolean isIntact(Cycle cycle) {
+    return state.locks().hasIntact(cycle);
   }
 }

@@ -137,7 +137,8 @@ class ContractLeasesTest {
             "owner",
             lease,
             0,
-            ""),
+            "",
+            null),
         events.get(3));
     Event.OfLock queue = (Event.OfLock) events.get(4);
     assertEquals(LockChange.QUEUE, queue.change());

@@ -98,6 +98,7 @@ class ContractRestoreTest {
         empty.access(),
         empty.backups(),
         empty.tree(),
+        empty.intents(),
         0);
   }
 

@@ -156,6 +156,9 @@ class RandomRunTest {
       if (subtype == Result.BackupPeriod.class || subtype == Failure.TooManySchedules.class) {
         continue; // ContractBackupsTest has the random runs with schedules.
       }
+      if (subtype == Failure.Deadlock.class) {
+        continue; // DeadlockRandomTest has the runs with intents.
+      }
       if (subtype.isSealed()) {
         checkCoverage(subtype, resultCounts);
         continue;

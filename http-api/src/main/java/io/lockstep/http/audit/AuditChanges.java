@@ -11,6 +11,7 @@ import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
@@ -123,6 +124,7 @@ public final class AuditChanges {
       case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ -> null;
       case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
       case JoinGroup _, ReleaseShards _, GiveBackShards _, DeleteGroup _ -> null;
+      case BreakDeadlock _ -> null;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
     };
   }

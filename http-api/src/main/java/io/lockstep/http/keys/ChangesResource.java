@@ -3,6 +3,7 @@ package io.lockstep.http.keys;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
+import io.lockstep.http.request.LockProblems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.ShardFields;
 import io.lockstep.http.resource.AcceptHeader;
@@ -11,6 +12,7 @@ import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.KeyRange;
@@ -24,7 +26,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** {@code GET /v1/changes}: lists the past changes of keys or groups, by name or prefix. */
+/** {@code GET /v1/changes}: lists the past changes of keys, groups or locks, by name or prefix. */
 public final class ChangesResource implements Resource {
   public static final String PATH = "/v1/changes";
 
@@ -59,11 +61,13 @@ public final class ChangesResource implements Resource {
                       x,
                       view,
                       wanted,
-                      Names.of(kind, readable(x.access().reader(view), kind, name)))
+                      subject(view, kind, readable(x.access().reader(view), kind, name)))
                   .search());
     } else {
       if (kind == ObjectKind.SHARD) {
         Keys.requireGroup(name);
+      } else if (kind != ObjectKind.KEY) {
+        Keys.requireName(name);
       } else {
         KvGet.requireKey(name, "add ?prefix to list the changes of all keys");
       }
@@ -71,7 +75,7 @@ public final class ChangesResource implements Resource {
           exchange,
           consistency,
           new Need.OnName(kind, Verb.READ, name),
-          (x, view) -> new ChangePage(x, view, wanted, new Names(kind, name::equals)).search());
+          (x, view) -> new ChangePage(x, view, wanted, subject(view, kind, name::equals)).search());
     }
   }
 
@@ -79,15 +83,27 @@ public final class ChangesResource implements Resource {
     return switch (kind == null ? "key" : kind) {
       case "key" -> ObjectKind.KEY;
       case "shard" -> ObjectKind.SHARD;
-      default -> throw Query.bad("kind", "must be key or shard");
+      case "lock" -> ObjectKind.LOCK;
+      case "election" -> ObjectKind.ELECTION;
+      case "semaphore" -> ObjectKind.SEMAPHORE;
+      default -> throw Query.bad("kind", "must be key, shard, lock, election or semaphore");
     };
+  }
+
+  private static ChangePage.@Nullable Subject subject(
+      KvView view, ObjectKind kind, @Nullable Predicate<Bytes> names) {
+    if (names == null) {
+      return null;
+    }
+    if (kind == ObjectKind.KEY || kind == ObjectKind.SHARD) {
+      return new Names(kind, names);
+    }
+    LockProblems.requireTimes(view.level());
+    return new GrantChanges(view, kind, names);
   }
 
   /** The keys or the groups with some names. */
   private record Names(ObjectKind kind, Predicate<Bytes> names) implements ChangePage.Subject {
-    static @Nullable Names of(ObjectKind kind, @Nullable Predicate<Bytes> names) {
-      return names == null ? null : new Names(kind, names);
-    }
 
     @Override
     public boolean selects(Event event, WorkMeter meter) {

@@ -111,7 +111,8 @@ final class LockAcquisition {
             coordinator.server(),
             durable || key != null,
             coordinator.nonce(),
-            waitMillis > 0);
+            waitMillis > 0,
+            IntentHeaders.read(exchange, coordinator.view()));
     exchange
         .access()
         .whenAllowed(

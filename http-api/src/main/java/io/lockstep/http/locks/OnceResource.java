@@ -111,10 +111,11 @@ public final class OnceResource implements Resource {
           JsonBody json = JsonBody.parse(body);
           Bytes period = BodyFields.requiredText(json, "period", Limits.PERIOD_BYTES_MAX);
           long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
+          long maxHold = IntentHeaders.read(exchange, coordinator.view()).maxHoldMillis();
           json.finish();
           mutations.submit(
               exchange,
-              new Command.ClaimOnce(name, period, ttl, coordinator.nonce()),
+              new Command.ClaimOnce(name, period, ttl, coordinator.nonce(), maxHold),
               json,
               OnceResource::claimed);
         });

@@ -3,6 +3,8 @@ package io.lockstep.http.locks;
 import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.LockProblems;
+import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.Target;
@@ -13,6 +15,8 @@ import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Cycle;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Permits;
 import io.lockstep.kv.command.Result;
@@ -142,6 +146,16 @@ final class TicketRequests {
       Permits permits,
       GrantSigner.@Nullable SignedGrants signed,
       SubmissionResult result) {
+    if (result instanceof SubmissionResult.Done done
+        && done.applied().result() instanceof Failure.Deadlock deadlock) {
+      exchange.record().applied(done.applied());
+      exchange.errorRevision(done.applied().revision());
+      if (done.applied().replayed()) {
+        exchange.with(HeaderNames.IDEMPOTENCY_REPLAYED, HeaderNames.TRUE);
+      }
+      exchange.problem(problemOf(exchange, deadlock));
+      return;
+    }
     Mutations.finish(
         exchange,
         result,
@@ -180,6 +194,15 @@ final class TicketRequests {
         .field("position", queued.position())
         .field("expires_in_ms", queued.remainingWaitMillis());
     return 202;
+  }
+
+  /** The problem of a deadlock names the locks that the client may read or take. */
+  static Problem problemOf(Exchange exchange, Failure failure) {
+    if (!(failure instanceof Failure.Deadlock(Cycle cycle))) {
+      return Problems.of(failure, null);
+    }
+    VisibleNames names = VisibleNames.of(exchange, exchange.serverContext().requireAccess().view());
+    return LockProblems.deadlock(cycle, name -> names.mayRead(name) || names.mayTake(name));
   }
 
   private static void writeGrant(

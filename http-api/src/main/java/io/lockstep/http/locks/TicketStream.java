@@ -108,7 +108,7 @@ final class TicketStream {
         }
       }
       case Failure failure -> {
-        Problem problem = Problems.of(failure, null);
+        Problem problem = TicketRequests.problemOf(exchange, failure);
         if (started) {
           end("ended", problem);
         } else {

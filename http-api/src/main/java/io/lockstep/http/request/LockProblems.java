@@ -1,11 +1,14 @@
 package io.lockstep.http.request;
 
+import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.HolderInfo;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockBusyReason;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.TicketId;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The problems of locks, elections, semaphores and their queues. */
@@ -47,6 +50,7 @@ public final class LockProblems {
               .with("to", none.owner());
       case Failure.ModeConflict conflict -> ofMode(conflict.mode());
       case Failure.SeparateLease _ -> separateLease();
+      case Failure.Deadlock(Cycle cycle) -> deadlock(cycle, name -> false);
       case Failure.PermitsDiffer differ ->
           Problem.of(
                   ProblemCode.PERMITS_DIFFER,
@@ -175,5 +179,21 @@ public final class LockProblems {
         ProblemCode.SEPARATE_LEASE,
         "this grant uses a lease that was created separately, so it cannot have an end of its"
             + " own: acquire it with \"ttl\" instead of \"lease\"");
+  }
+
+  /** The problem for a waiter that has failed in a deadlock. It shows only the visible names. */
+  public static Problem deadlock(Cycle cycle, Predicate<LockName> isVisible) {
+    return Problem.of(
+        ProblemCode.DEADLOCK,
+        "deadlock: "
+            + CycleText.of(cycle, isVisible)
+            + ". Release your grants before you try again");
+  }
+
+  /** Throws unless a cluster at this level records the times of waits and grants. */
+  public static void requireTimes(int level) {
+    if (level < Level.SIXTH) {
+      throw new ProblemException(Problems.of(new Failure.LevelTooLow(Level.SIXTH), null));
+    }
   }
 }

@@ -126,6 +126,11 @@ public enum ProblemCode {
       "The lease holds a different number of the semaphore's permits, or waits for a different"
           + " number. That number never changes: release the permits and acquire again, or use"
           + " another lease."),
+  DEADLOCK(
+      409,
+      "Deadlock",
+      "The wait was part of a deadlock, and the request has asked to fail in that case. Release"
+          + " your grants before you try again."),
   SEPARATE_LEASE(
       409,
       "Separate lease",

@@ -70,7 +70,7 @@ public final class AccessControl {
   }
 
   /** The current state of this node. */
-  KvView view() {
+  public KvView view() {
     return coordinator.view();
   }
 

@@ -10,6 +10,7 @@ import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Waiting;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -39,6 +40,7 @@ final class CodeScript {
     conflictingRequests();
     forgottenGrants();
     movedEnds();
+    deadlocks();
     leaderZone();
     sharedUnderOneToken();
     permitsUnderOneToken();
@@ -104,6 +106,30 @@ final class CodeScript {
     assertEquals(
         "eu-1", expectSuccess("GET", "/v1/cluster", "").json().get("leader_zone").asText());
     expectSuccess("POST", path, "{\"leader_zone\":\"\"}");
+  }
+
+  private void deadlocks() throws IOException {
+    waitForItself("/v1/locks/self:acquire", "");
+    waitForItself("/v1/elections/self:campaign", "");
+    waitForItself("/v1/semaphores/self:acquire", "\"limit\":1,");
+    waitForItself("/v1/locks:acquire", "\"names\":[\"self1\",\"self2\"],");
+    for (String report : List.of("problems", "top", "timeline")) {
+      expectSuccess("GET", "/v1/lock-reports/" + report, "");
+    }
+    expectSuccess("GET", "/v1/changes/?prefix&kind=lock", "");
+  }
+
+  private void waitForItself(String path, String fields) throws IOException {
+    JsonNode grant =
+        expectSuccess("POST", path, "{" + fields + "\"ttl\":\"1h\"}", "Lockstep-Max-Hold: 1ms")
+            .json();
+    String[] headers = {
+      "Lockstep-Holding: " + grant.get("lease").asText() + ":" + grant.get("token"),
+      "Lockstep-On-Deadlock: fail"
+    };
+    Response queued = expectSuccess("POST", path, "{" + fields + "\"keep\":true}", headers);
+    expectProblem("deadlock", "GET", queued.header("Location") + "&wait=30s", "");
+    expectProblem("deadlock", "POST", path, "{" + fields + "\"wait\":\"30s\"}", headers);
   }
 
   private void movedEnds() throws IOException {

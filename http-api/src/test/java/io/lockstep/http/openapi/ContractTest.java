@@ -190,7 +190,15 @@ class ContractTest {
       new RevertScript(contract, node).previewStepsBelowTheirLevel();
       for (Operation operation : ofNextLevel) {
         String body = FIELDS_OF_THIRD_LEVEL.get(operation.path());
-        if (body == null) {
+        if (operation.path().startsWith("/v1/changes")) {
+          String target = contract.description.example(operation);
+          refused(
+              node.client(),
+              operation,
+              409,
+              target + (target.contains("?") ? "&" : "?") + "kind=lock",
+              "");
+        } else if (body == null) {
           requestAll(node.client(), 409, List.of(operation));
         } else {
           refused(node.client(), operation, 409, contract.description.example(operation), body);

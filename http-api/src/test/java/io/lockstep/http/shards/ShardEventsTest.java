@@ -108,6 +108,6 @@ class ShardEventsTest {
     assertEquals(fieldOfEach(rest, "revision"), fieldOfEach(rest, "token"));
     assertTrue(rest.get(0).has("time"));
     assertEquals("put", fieldOfEach(ok(http.get("/v1/changes/past")).get("changes"), "type"));
-    refused("bad-parameter", http.get("/v1/changes/past?kind=lock"));
+    refused("bad-parameter", http.get("/v1/changes/past?kind=latch"));
   }
 }

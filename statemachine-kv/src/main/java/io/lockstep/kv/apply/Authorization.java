@@ -8,6 +8,7 @@ import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
@@ -154,6 +155,7 @@ public final class Authorization {
           missingNeed(command);
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _ -> missingNeed(command);
       case GiveBackShards _, DrainWorkers _ -> missingNeed(command);
+      case BreakDeadlock _ -> missingNeed(command);
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ ->
           missingNeed(command);
       case RemoveSession _, RevertNodes _, ImportNodes _, EditNodes _, AddPart _ ->

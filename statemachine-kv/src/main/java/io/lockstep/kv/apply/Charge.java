@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
@@ -142,6 +143,7 @@ sealed interface Charge {
       case LockRelease _, ReleaseAfter _, RenewWithTtl _ -> FREE;
       case CancelWait _, ConfirmWaiter _, LockForce _, Transfer _ -> FREE;
       case RemoveWorker _ -> FREE;
+      case BreakDeadlock _ -> FREE;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> FREE;
       case OpenSession _, RevertNodes _, ImportNodes _ -> EVENTS;
       case EditNodes edit -> edit.write().onlyRemoves() ? FREE : EVENTS;

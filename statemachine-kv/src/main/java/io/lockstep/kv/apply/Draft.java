@@ -18,6 +18,7 @@ import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lease.LeaseTable;
 import io.lockstep.kv.lease.LeaseTable.EndingLease;
 import io.lockstep.kv.lock.Grant;
+import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
@@ -45,6 +46,7 @@ import io.lockstep.kv.watch.Event.MemberChange;
 import io.lockstep.kv.watch.Event.NumberKind;
 import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.kv.watch.EventLog;
+import io.lockstep.kv.watch.LockTimes;
 import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Invariant;
@@ -91,6 +93,7 @@ final class Draft {
   AccessState access;
   OrderedMap<String, BackupSchedule> backups;
   Tree tree;
+  IntentTable intents;
 
   /** How long after its deadline the last expired lease was ended. */
   long expiryLagMillis;
@@ -149,6 +152,7 @@ final class Draft {
     access = state.access();
     backups = state.backups();
     tree = state.tree();
+    intents = state.intents();
     expiryLagMillis = state.expiryLagMillis();
     log = state.log();
     stamp = log.latest().stamp();
@@ -192,6 +196,7 @@ final class Draft {
         access,
         backups,
         tree,
+        intents,
         expiryLagMillis);
   }
 
@@ -340,26 +345,31 @@ final class Draft {
    *
    * @param grant the grant to report; null if no client holds the lock
    */
-  void lockChanged(LockChange change, Lock lock, @Nullable Grant grant) {
-    lockChanged(change, lock, grant, "");
-  }
-
-  /** Adds an event: {@code grant} was forced to end. */
-  void lockForced(Lock lock, Grant grant, String reason) {
-    lockChanged(LockChange.FORCED, lock, grant, reason);
-  }
-
-  private void lockChanged(LockChange change, Lock lock, @Nullable Grant grant, String reason) {
+  void lockChanged(
+      LockChange change,
+      Lock lock,
+      @Nullable Grant grant,
+      String reason,
+      @Nullable LockTimes times) {
     // The lock, its ticket and its lease have changed.
     meter.change(lock.name().text());
     meter.change(2);
-    events.add(LockEvents.of(nextRevision(), events.size(), change, lock, grant, reason));
+    events.add(
+        LockEvents.of(
+            nextRevision(),
+            events.size(),
+            change,
+            lock,
+            grant,
+            reason,
+            level >= Level.SIXTH ? times : null));
   }
 
   /** Adds an event: the winner of an election published another value. */
   void proclaimed(Lock lock, Grant grant) {
     events.add(
-        LockEvents.ofElection(nextRevision(), events.size(), ElectionChange.VALUE, lock, grant));
+        LockEvents.ofElection(
+            nextRevision(), events.size(), ElectionChange.VALUE, lock, grant, null));
   }
 
   void memberChanged(MemberChange change, MemberEntry member, @Nullable String address) {
@@ -503,6 +513,7 @@ final class Draft {
         + latchesAndPeriods.weightBytes()
         + shards.weightBytes()
         + tree.weightBytes()
+        + intents.weightBytes()
         + access.table().weightBytes();
   }
 }

@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
 import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AnnounceAddress;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.Compact;
@@ -197,6 +198,7 @@ public final class EntryApplier {
       case ReleaseAfter release -> GrantEnds.releaseAfter(draft, release);
       case RenewWithTtl renew -> GrantEnds.renew(draft, renew);
       case CancelWait cancel -> LockCommands.cancel(draft, cancel);
+      case BreakDeadlock broken -> LockCommands.breakDeadlock(draft, broken.cycle());
       case ConfirmWaiter answer -> WaiterConfirmation.answer(draft, answer);
       case LockForce force -> LockCommands.force(draft, force);
       case OfIds ids -> SequenceCommands.execute(draft, ids);
@@ -228,15 +230,17 @@ public final class EntryApplier {
       case SetLimits set -> setLimits(draft, set);
       case Command.SetQuota set -> QuotaCommands.set(draft, set.quota());
       case ChangeAccess change -> AccessCommands.change(draft, change);
-      case FirstQuota first -> {
-        if (draft.limits.quotaBytes() == 0) {
-          draft.limits = draft.limits.withQuotaBytes(first.bytes());
-          draft.limits = draft.level < Level.FOURTH ? draft.limits : draft.limits.withLongHistory();
-        }
-        yield new Done();
-      }
+      case FirstQuota first -> setFirstQuota(draft, first);
       case RaiseLevel raise -> raiseLevel(draft, raise.level());
     };
+  }
+
+  private static Result setFirstQuota(Draft draft, FirstQuota first) {
+    if (draft.limits.quotaBytes() == 0) {
+      draft.limits = draft.limits.withQuotaBytes(first.bytes());
+      draft.limits = draft.level < Level.FOURTH ? draft.limits : draft.limits.withLongHistory();
+    }
+    return new Done();
   }
 
   private static Result setLimits(Draft draft, SetLimits set) {

@@ -172,12 +172,13 @@ public final class InitialStateReader {
             // LockEvents reports this as a vacant election.
             case ELECTION -> LockChange.RELEASED;
           };
-      return item(LockEvents.of(state.revision(), 0, free, lock, null, ""));
+      return item(LockEvents.of(state.revision(), 0, free, lock, null, "", null));
     }
     MapCursor<TicketId, Grant> grants = lock.grants().cursor();
     return concat(
         grants::nextValue,
-        grant -> item(LockEvents.of(state.revision(), 0, LockChange.ACQUIRED, lock, grant, "")));
+        grant ->
+            item(LockEvents.of(state.revision(), 0, LockChange.ACQUIRED, lock, grant, "", null)));
   }
 
   /** One item for a live lease if watches will report its end, otherwise no item. */

@@ -15,6 +15,7 @@ import io.lockstep.kv.command.Failure.NameNotFound;
 import io.lockstep.kv.command.Failure.PeriodDone;
 import io.lockstep.kv.command.Failure.PeriodRunning;
 import io.lockstep.kv.command.Failure.SizeDiffers;
+import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result;
@@ -22,8 +23,10 @@ import io.lockstep.kv.command.Result.Done;
 import io.lockstep.kv.command.Result.LatchState;
 import io.lockstep.kv.command.Result.PeriodClaimed;
 import io.lockstep.kv.command.Result.PeriodFinished;
+import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
+import io.lockstep.kv.lock.HoldLimit;
 import io.lockstep.kv.primitive.Latch;
 import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.OncePeriods;
@@ -108,6 +111,11 @@ final class LatchOnceCommands {
     long token = draft.nextRevision();
     draft.latchesAndPeriods =
         draft.latchesAndPeriods.claimed(claim.name(), claim.period(), new Claimed(token, id));
+    if (claim.maxHoldMillis() > 0) {
+      HoldLimit limit =
+          new HoldLimit(GuardKind.ONCE, claim.name(), "", token, draft.now, claim.maxHoldMillis());
+      draft.intents = draft.intents.with(ticketOf(id), limit);
+    }
     draft.onceChanged(OnceChange.CLAIMED, claim.name(), claim.period(), token);
     return new PeriodClaimed(token, id, lease.ttlMillis(), lease.expiresInMillis(draft.now));
   }
@@ -152,6 +160,7 @@ final class LatchOnceCommands {
     }
     Claimed claim = draft.latchesAndPeriods.once(work.name()).running().require(work.period());
     boolean done = end == LeaseEnd.RELEASED;
+    draft.intents = draft.intents.without(ticketOf(lease.id()));
     draft.latchesAndPeriods = draft.latchesAndPeriods.freed(lease.id(), work);
     if (done) {
       draft.latchesAndPeriods =
@@ -159,5 +168,9 @@ final class LatchOnceCommands {
     }
     OnceChange change = done ? OnceChange.DONE : OnceChange.FREED;
     draft.onceChanged(change, work.name(), work.period(), claim.token());
+  }
+
+  private static TicketId ticketOf(LeaseId claim) {
+    return new TicketId(claim.index(), claim.nonce());
   }
 }

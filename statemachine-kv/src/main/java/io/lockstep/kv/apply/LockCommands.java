@@ -4,6 +4,7 @@ import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Command.LockRelease;
+import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.AmbiguousToken;
 import io.lockstep.kv.command.Failure.GrantForgotten;
@@ -155,9 +156,24 @@ final class LockCommands {
     return new WaitCancelled(true);
   }
 
+  static Result breakDeadlock(Draft draft, Cycle cycle) {
+    draft.meter.search(4L * cycle.links().size());
+    if (draft.locks.hasIntact(cycle)) {
+      Cycle.Link first = cycle.first();
+      Waiter waiter = draft.locks.require(first.waitsFor()).queue().require(first.ticket());
+      if (draft.intents.of(waiter).failOnDeadlock()) {
+        LockGrants.endDeadlocked(draft, cycle);
+      }
+    }
+    return new Result.Done();
+  }
+
   /** The result of a poll: the ticket waits, is granted, or has ended. */
   static RenewalResult polled(Draft draft, LockName name, TicketId ticket) {
     Failure refusal = ticketRefusal(draft, name, ticket);
+    if (refusal instanceof TicketEnded) {
+      return new Refused(draft.intents.endOf(ticket));
+    }
     return refusal == null ? new Polled(draft.results().ofTicket(ticket)) : new Refused(refusal);
   }
 
@@ -313,6 +329,7 @@ final class LockCommands {
       return refusal;
     }
     Waiter waiter = newWaiter(draft, acquire, lock.name());
+    draft.intents = draft.intents.with(waiter.ticket(), acquire.intent());
     if (free) {
       LockGrants.grantAtOnce(draft, lock, waiter);
       Lock granted = draft.locks.require(lock.name());

@@ -2,10 +2,13 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.lock.Grant;
+import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.ElectionChange;
 import io.lockstep.kv.watch.Event.LockChange;
+import io.lockstep.kv.watch.LockTimes;
+import io.lockstep.kv.watch.LockTimes.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +33,10 @@ final class LockEvents {
       LockChange change,
       Lock lock,
       @Nullable Grant grant,
-      String reason) {
+      String reason,
+      @Nullable LockTimes times) {
     return switch (lock.name().kind()) {
-      case LOCK -> ofLock(revision, ordinal, change, lock, grant, reason);
+      case LOCK -> ofLock(revision, ordinal, change, lock, grant, reason, times);
       case ELECTION ->
           ofElection(
               revision,
@@ -43,13 +47,19 @@ final class LockEvents {
                 case QUEUE -> ElectionChange.CANDIDATES;
               },
               lock,
-              grant);
-      case SEMAPHORE -> ofSemaphore(revision, ordinal, change, lock, grant);
+              grant,
+              times);
+      case SEMAPHORE -> ofSemaphore(revision, ordinal, change, lock, grant, times);
     };
   }
 
   static Event ofElection(
-      long revision, int ordinal, ElectionChange change, Lock lock, @Nullable Grant grant) {
+      long revision,
+      int ordinal,
+      ElectionChange change,
+      Lock lock,
+      @Nullable Grant grant,
+      @Nullable LockTimes times) {
     return new Event.OfElection(
         revision,
         ordinal,
@@ -59,11 +69,17 @@ final class LockEvents {
         grant == null ? "" : grant.request().owner(),
         grant == null ? null : grant.lease(),
         change.hasValue() && grant != null ? grant.request().value() : Bytes.EMPTY,
-        lock.queue().size());
+        lock.queue().size(),
+        times);
   }
 
   private static Event ofSemaphore(
-      long revision, int ordinal, LockChange change, Lock lock, @Nullable Grant grant) {
+      long revision,
+      int ordinal,
+      LockChange change,
+      Lock lock,
+      @Nullable Grant grant,
+      @Nullable LockTimes times) {
     return new Event.OfSemaphore(
         revision,
         ordinal,
@@ -74,7 +90,8 @@ final class LockEvents {
         grant == null ? null : grant.lease(),
         grant == null ? 0 : grant.request().permits().count(),
         lock.grants().permits(),
-        lock.queue().size());
+        lock.queue().size(),
+        times);
   }
 
   private static Event ofLock(
@@ -83,7 +100,8 @@ final class LockEvents {
       LockChange change,
       Lock lock,
       @Nullable Grant grant,
-      String reason) {
+      String reason,
+      @Nullable LockTimes times) {
     return new Event.OfLock(
         revision,
         ordinal,
@@ -94,6 +112,18 @@ final class LockEvents {
         grant == null ? "" : grant.request().owner(),
         grant == null ? null : grant.lease(),
         lock.queue().size(),
-        reason);
+        reason,
+        times);
+  }
+
+  static LockTimes timesOfEnd(Grant grant, GrantEnd end, long now) {
+    Outcome outcome =
+        switch (end) {
+          case RELEASED -> Outcome.RELEASED;
+          case EXPIRED -> Outcome.EXPIRED;
+          case FORCED -> Outcome.FORCED;
+          case REVOKED -> Outcome.REVOKED;
+        };
+    return new LockTimes(outcome, grant.waitedMillis(), now - grant.sinceMillis(), "");
   }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource.ExistingLease;
 import io.lockstep.kv.command.LeaseSource.OwnLease;
@@ -15,12 +16,15 @@ import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantEnd;
+import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaitingRequest;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.kv.watch.Event.LockChange;
+import io.lockstep.kv.watch.LockTimes;
+import io.lockstep.kv.watch.LockTimes.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -52,7 +56,7 @@ final class LockGrants {
     Lock longer = lock.withWaiter(waiter);
     draft.locks = draft.locks.with(longer);
     draft.tickets = draft.tickets.with(waiter, draft.now);
-    draft.lockChanged(LockChange.QUEUE, longer, longer.grants().latest());
+    draft.lockChanged(LockChange.QUEUE, longer, longer.grants().latest(), "", null);
   }
 
   /** Releases all locks of a grant. If the lease was created for this grant, the lease ends too. */
@@ -107,11 +111,19 @@ final class LockGrants {
     draft.locks = draft.locks.with(rest);
     draft.tickets = draft.tickets.without(grant.ticket(), lock.name());
     draft.access = draft.access.withoutTicket(grant.ticket());
-    switch (end) {
-      case RELEASED, REVOKED -> draft.lockChanged(LockChange.RELEASED, rest, grant);
-      case EXPIRED -> draft.lockChanged(LockChange.EXPIRED, rest, grant);
-      case FORCED -> draft.lockForced(rest, grant, reason);
-    }
+    draft.intents = draft.intents.without(grant.ticket());
+    LockChange change =
+        switch (end) {
+          case RELEASED, REVOKED -> LockChange.RELEASED;
+          case EXPIRED -> LockChange.EXPIRED;
+          case FORCED -> LockChange.FORCED;
+        };
+    draft.lockChanged(
+        change,
+        rest,
+        grant,
+        end == GrantEnd.FORCED ? reason : "",
+        LockEvents.timesOfEnd(grant, end, draft.now));
   }
 
   /**
@@ -150,6 +162,13 @@ final class LockGrants {
     Lock opened = lock.opened(draft.now);
     draft.locks = draft.locks.with(opened);
     grantNext(draft, opened);
+  }
+
+  /** Ends the wait of the first waiter of a cycle. */
+  static void endDeadlocked(Draft draft, Cycle cycle) {
+    TicketId ticket = cycle.first().ticket();
+    draft.intents = draft.intents.with(new IntentTable.Broken(draft.index, cycle));
+    grantNext(draft, removeFromAllQueues(draft, ticket));
   }
 
   /** Ends the wait of a ticket that has timed out. */
@@ -264,7 +283,11 @@ final class LockGrants {
     draft.locks = draft.locks.with(rest);
     draft.tickets = draft.tickets.replace(waiter, null).without(ticket, lock.name());
     draft.access = draft.access.withoutTicket(ticket);
-    draft.lockChanged(LockChange.QUEUE, rest, rest.grants().latest());
+    draft.intents = draft.intents.without(ticket);
+    Outcome outcome = draft.intents.broken().contains(ticket) ? Outcome.DEADLOCK : Outcome.GAVE_UP;
+    LockTimes times =
+        new LockTimes(outcome, draft.now - waiter.sinceMillis(), 0, waiter.request().owner());
+    draft.lockChanged(LockChange.QUEUE, rest, rest.grants().latest(), "", times);
   }
 
   /**
@@ -423,10 +446,13 @@ final class LockGrants {
             draft.rules.token(lock, draft.nextRevision()),
             tokenShared,
             draft.now,
+            draft.level >= Level.SIXTH ? draft.now - waiter.sinceMillis() : 0,
             waiter.nonces());
     Lock granted = lock.granted(grant);
     draft.locks = draft.locks.with(granted);
     draft.tickets = draft.tickets.withTicket(ticket, lock.name());
-    draft.lockChanged(LockChange.ACQUIRED, granted, grant);
+    draft.intents = draft.intents.granted(lock.name(), grant);
+    LockTimes times = new LockTimes(Outcome.GRANTED, grant.waitedMillis(), 0, "");
+    draft.lockChanged(LockChange.ACQUIRED, granted, grant, "", times);
   }
 }

@@ -107,6 +107,8 @@ final class MultiLocks {
     if (refusal != null) {
       return refusal;
     }
+    TicketId ticket = new TicketId(draft.index, acquire.nonce());
+    draft.intents = draft.intents.with(ticket, acquire.intent());
     for (LockName name : names) {
       Lock known = draft.locks.get(name);
       Lock lock = known == null ? Lock.unheld(name) : known;
@@ -117,6 +119,6 @@ final class MultiLocks {
         LockGrants.enqueue(draft, lock, waiter);
       }
     }
-    return draft.results().ofTicket(new TicketId(draft.index, acquire.nonce()));
+    return draft.results().ofTicket(ticket);
   }
 }

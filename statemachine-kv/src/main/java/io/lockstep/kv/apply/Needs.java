@@ -7,6 +7,7 @@ import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
@@ -186,7 +187,8 @@ public final class Needs {
       case Command.SetQuota _, RetireBackups _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));
-      case ConfirmWaiter _, ServerAlive _, ServerGone _ -> out.accept(new Need.OnlyNodes());
+      case ConfirmWaiter _, ServerAlive _, ServerGone _, BreakDeadlock _ ->
+          out.accept(new Need.OnlyNodes());
       case AnnounceAddress _, PublishKey _, FirstQuota _ -> out.accept(new Need.OnlyNodes());
     }
   }

@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
@@ -121,6 +122,7 @@ public final class Removals {
       case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _ -> false;
       case ArriveLatch _, ClaimOnce _ -> false;
       case JoinGroup _, ResizeGroup _ -> false;
+      case BreakDeadlock _ -> false;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> false;
       case CloseSession close -> state.tree().session(close.session()) != null;
       // The command may stop after its first write.

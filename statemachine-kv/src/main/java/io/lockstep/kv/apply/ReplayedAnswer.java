@@ -120,7 +120,7 @@ public final class ReplayedAnswer {
   public static Result ticket(State state, TicketId ticket, long now) {
     if (state.tickets().lockOf(ticket) == null) {
       boolean created = ticket.index() > 0 && ticket.index() <= state.appliedIndex();
-      return created ? new TicketEnded(ticket) : new TicketNotFound(ticket);
+      return created ? state.intents().endOf(ticket) : new TicketNotFound(ticket);
     }
     return LockResults.of(state, now).ofTicket(ticket);
   }

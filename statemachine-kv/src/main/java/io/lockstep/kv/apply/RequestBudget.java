@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
@@ -94,7 +95,7 @@ final class RequestBudget {
     return switch (command) {
       // These end one object. A client cannot split them, and an expiry would do the same work.
       case LeaseRevoke _, LockRelease _, ReleaseAfter _, Transfer _, CancelWait _ -> null;
-      case FinishOnce _, ServerGone _ -> null;
+      case FinishOnce _, ServerGone _, BreakDeadlock _ -> null;
       case LockForce force -> endsSeveralGrants(draft, force) ? REFUSED : null;
       case DeletePrefix delete -> () -> tooManyKeys(draft, delete);
       case Put _, Delete _, Add _, Txn _, Revert _, Undo _ -> REFUSED;

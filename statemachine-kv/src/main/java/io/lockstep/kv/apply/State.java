@@ -5,6 +5,7 @@ import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.LeaseTable;
+import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
 import io.lockstep.kv.map.Digest;
@@ -50,6 +51,7 @@ public record State(
     AccessState access,
     OrderedMap<String, BackupSchedule> backups,
     Tree tree,
+    IntentTable intents,
     long expiryLagMillis) {
   /**
    * The version of the hash function {@link #digest}. A node refuses a snapshot that has a
@@ -92,6 +94,7 @@ public record State(
           AccessState.EMPTY,
           BackupSchedule.NONE,
           Tree.INITIAL,
+          IntentTable.EMPTY,
           0);
 
   public long revision() {
@@ -122,6 +125,7 @@ public record State(
         changed,
         backups,
         tree,
+        intents,
         expiryLagMillis);
   }
 
@@ -137,6 +141,7 @@ public record State(
         + latchesAndPeriods.weightBytes()
         + shards.weightBytes()
         + tree.weightBytes()
+        + intents.weightBytes()
         + access.table().weightBytes();
   }
 
@@ -310,6 +315,9 @@ public record State(
     }
     if (!tree.isUnused()) {
       digest.add(tree.digest());
+    }
+    if (!intents.isEmpty()) {
+      digest.add(intents.digest());
     }
     if (!backups.isEmpty()) {
       digest.add(backups.digest());

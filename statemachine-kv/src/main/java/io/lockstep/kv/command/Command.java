@@ -193,10 +193,46 @@ public sealed interface Command {
       Server server,
       boolean keepWaiting,
       long nonce,
-      boolean confirmable)
+      boolean confirmable,
+      Intent intent)
       implements Command {
     public LockAcquire {
       names = List.copyOf(names);
+    }
+
+    /** A request without an intent. */
+    public LockAcquire(
+        List<LockName> names,
+        LeaseSource leaseSource,
+        LockRequest request,
+        long queueTtlMillis,
+        Server server,
+        boolean keepWaiting,
+        long nonce,
+        boolean confirmable) {
+      this(
+          names,
+          leaseSource,
+          request,
+          queueTtlMillis,
+          server,
+          keepWaiting,
+          nonce,
+          confirmable,
+          Intent.NONE);
+    }
+
+    public LockAcquire with(Intent stated) {
+      return new LockAcquire(
+          names,
+          leaseSource,
+          request,
+          queueTtlMillis,
+          server,
+          keepWaiting,
+          nonce,
+          confirmable,
+          stated);
     }
 
     /** The only name, or the first of several. */
@@ -207,7 +243,15 @@ public sealed interface Command {
     /** Returns a copy of this command with the given value of {@code confirmable}. */
     public LockAcquire confirmable(boolean confirms) {
       return new LockAcquire(
-          names, leaseSource, request, queueTtlMillis, server, keepWaiting, nonce, confirms);
+          names,
+          leaseSource,
+          request,
+          queueTtlMillis,
+          server,
+          keepWaiting,
+          nonce,
+          confirms,
+          intent);
     }
 
     /** How long the ticket of this command waits; 0 if the request does not wait. */
@@ -294,6 +338,11 @@ public sealed interface Command {
 
   /** Reports the end of a node's process. Its acquires without {@code keepWaiting} end. */
   record ServerGone(Server server) implements Command {}
+
+  /**
+   * Ends the wait of the first waiter of a cycle, if it has asked for that and the cycle is intact.
+   */
+  record BreakDeadlock(Cycle cycle) implements Command {}
 
   /** Announces the URL at which clients reach a member. */
   record AnnounceAddress(NodeId member, String url) implements Command {}
@@ -385,8 +434,13 @@ public sealed interface Command {
    * @param period a name that the client chooses; it does not depend on a clock
    * @param nonce a random number from the proposing node
    */
-  record ClaimOnce(Bytes name, Bytes period, long ttlMillis, long nonce)
-      implements OfLatchesAndPeriods {}
+  record ClaimOnce(Bytes name, Bytes period, long ttlMillis, long nonce, long maxHoldMillis)
+      implements OfLatchesAndPeriods {
+    /** A claim that is never overdue. */
+    public ClaimOnce(Bytes name, Bytes period, long ttlMillis, long nonce) {
+      this(name, period, ttlMillis, nonce, 0);
+    }
+  }
 
   /**
    * Marks the work that was claimed under this token as done. The period cannot be claimed again

@@ -2,6 +2,7 @@ package io.lockstep.kv.command;
 
 import io.lockstep.kv.command.Command.Add;
 import io.lockstep.kv.command.Command.AnnounceAddress;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.Compact;
@@ -104,6 +105,7 @@ final class CommandCodec {
       case Proclaim proclaim -> LockCodec.write(out, proclaim);
       case Transfer transfer -> LockCodec.write(out, transfer);
       case ServerAlive alive -> FieldCodec.write(out.u8(10), alive.server());
+      case BreakDeadlock(Cycle cycle) -> cycle.write(out.u8(LockCodec.BREAK_DEADLOCK));
       case ServerGone gone -> FieldCodec.write(out.u8(LockCodec.SERVER_GONE), gone.server());
       case AnnounceAddress(NodeId member, String url) ->
           out.u8(ANNOUNCE).text(member.text()).text(url);
@@ -163,9 +165,11 @@ final class CommandCodec {
           LockRequestCodec.ONE,
           LockRequestCodec.SEVERAL,
           LockRequestCodec.DELAYED,
+          LockRequestCodec.WITH_INTENT,
           LockRequestCodec.CONFIRMABLE ->
           LockRequestCodec.read(in, tag);
       case LockCodec.CONFIRM_WAITER -> LockCodec.readConfirmWaiter(in);
+      case LockCodec.BREAK_DEADLOCK -> new BreakDeadlock(Cycle.read(in));
       case LockCodec.FORCE -> LockCodec.readForce(in);
       case 48 -> new NamedLeaseGrant(FieldCodec.millis(in), in.i64());
       case ANNOUNCE -> new AnnounceAddress(Fields.node(in), Fields.address(in));

@@ -25,6 +25,7 @@ import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.Command.AdvanceFence;
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.BreakDeadlock;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
@@ -160,8 +161,8 @@ public record CommandTraits(
       case Renew c when !c.guards().isEmpty() -> row(9, FIRST, RENEW, RENEWS, BY_MODE);
       case Renew c -> row(CommandCodec.formatOf(c.renewals()), FIRST, RENEW, RENEWS, BY_MODE);
       case LeaseRevoke _ -> row(1, FIRST, RENEW, RELEASES, BY_MODE);
-      case LockAcquire c when c.confirmable() -> row(11, FIRST, ACQUIRE, GROWS, BY_MODE);
-      case LockAcquire c -> row(LockRequestCodec.formatOf(c), FIRST, ACQUIRE, GROWS, BY_MODE);
+      case LockAcquire c -> ofAcquire(c);
+      case BreakDeadlock _ -> row(16, SIXTH, SERVICE, ADMINISTERS, BY_MODE);
       case LockRelease c when !isLock(c.name()) -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
       case CancelWait c when c.request() != null -> row(8, FIRST, RENEW, RELEASES, BY_MODE);
       case CancelWait c when !isLock(c.name()) -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
@@ -203,6 +204,12 @@ public record CommandTraits(
         : row(TxnCodec.formatOf(txn), FIRST, WRITE, GROWS, BY_MODE);
   }
 
+  private static CommandTraits ofAcquire(LockAcquire acquire) {
+    int format = acquire.confirmable() ? 11 : LockRequestCodec.formatOf(acquire);
+    return row(format, FIRST, ACQUIRE, GROWS, BY_MODE)
+        .atLeast(acquire.intent().isNone() ? FIRST : SIXTH);
+  }
+
   private static CommandTraits ofIds(Command.OfIds command) {
     return switch (command) {
       case ReserveIds _ -> row(3, FIRST, SERVICE, GROWS, BY_MODE);
@@ -216,6 +223,7 @@ public record CommandTraits(
     return switch (command) {
       case ArriveLatch _ -> row(3, FIRST, ACQUIRE, GROWS, BY_MODE);
       case RemoveLatch _ -> row(3, FIRST, REMOVE, DELETES, BY_MODE);
+      case ClaimOnce c when c.maxHoldMillis() > 0 -> row(16, SIXTH, ACQUIRE, GROWS, BY_MODE);
       case ClaimOnce _ -> row(9, FIRST, ACQUIRE, GROWS, BY_MODE);
       case FinishOnce _ -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
       case RemoveOnce _ -> row(8, FIRST, REMOVE, DELETES, BY_MODE);

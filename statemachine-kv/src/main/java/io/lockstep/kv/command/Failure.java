@@ -131,6 +131,9 @@ public sealed interface Failure extends Result {
   /** The command changes the end of a grant whose lease was not created for it. */
   record SeparateLease() implements OfLock {}
 
+  /** The wait was part of a deadlock, and its request has asked to fail in that case. */
+  record Deadlock(Cycle cycle) implements OfLock {}
+
   /**
    * The request names the limit {@code given} for a semaphore whose holders and waiters have named
    * the limit {@code stored}.

@@ -153,6 +153,7 @@ final class FailureCodec {
       case AmbiguousToken(long token) -> out.u8(80).varint(token);
       case ModeConflict(LockMode mode) -> out.u8(81).u8(mode.code());
       case SeparateLease() -> out.u8(100);
+      case Failure.Deadlock(Cycle cycle) -> cycle.write(out.u8(109));
       case PermitsDiffer(long permits) -> out.u8(88).varint(permits);
       case SemaphoreLimitDiffers(long given, long stored) ->
           out.u8(89).varint(given).varint(stored);
@@ -197,12 +198,7 @@ final class FailureCodec {
       case 83 -> new LocksDiffer(LockName.lock(in.bytes()));
       case 84 -> new LastBusyLock(LockName.lock(in.bytes()), readHeld(in.u8(), in));
       case 85 -> readHeld(tag, in);
-      case 82 -> new CandidateNotFound(FieldCodec.text(in));
-      case 100 -> new SeparateLease();
-      case 88 -> new PermitsDiffer(in.varint());
-      case 89 -> new SemaphoreLimitDiffers(in.varint(), in.varint());
-      case 80 -> new AmbiguousToken(in.varint());
-      case 81 -> new ModeConflict(FieldCodec.lockMode(in));
+      case 80, 81, 82, 88, 89, 100, 109 -> readLockConflict(tag, in);
       case 52 -> new NotANumber();
       case 53 -> new CounterOverflow(in.i64());
       case 101 -> new OutOfBounds(in.i64(), in.i64(), in.i64());
@@ -221,6 +217,19 @@ final class FailureCodec {
       case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185, 186 ->
           IdResultCodec.readFailure(tag, in);
       case 220, 221, 222, 223, 224, 225, 226 -> ShardCodec.readFailure(tag, in);
+      default -> throw new Malformed("unknown result " + tag);
+    };
+  }
+
+  private static Failure readLockConflict(int tag, ByteReader in) {
+    return switch (tag) {
+      case 82 -> new CandidateNotFound(FieldCodec.text(in));
+      case 100 -> new SeparateLease();
+      case 88 -> new PermitsDiffer(in.varint());
+      case 89 -> new SemaphoreLimitDiffers(in.varint(), in.varint());
+      case 80 -> new AmbiguousToken(in.varint());
+      case 81 -> new ModeConflict(FieldCodec.lockMode(in));
+      case 109 -> new Failure.Deadlock(Cycle.read(in));
       default -> throw new Malformed("unknown result " + tag);
     };
   }

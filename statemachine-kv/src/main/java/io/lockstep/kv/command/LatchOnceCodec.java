@@ -25,8 +25,7 @@ final class LatchOnceCodec {
       case ArriveLatch(Bytes name, int parties, Bytes id) ->
           out.u8(80).bytes(name).varint(parties).bytes(id);
       case RemoveLatch(Bytes name) -> out.u8(81).bytes(name);
-      case ClaimOnce(Bytes name, Bytes period, long ttlMillis, long nonce) ->
-          out.u8(85).bytes(name).bytes(period).varint(ttlMillis).i64(nonce);
+      case ClaimOnce claim -> writeClaim(out, claim);
       case FinishOnce(Bytes name, long token) -> out.u8(83).bytes(name).varint(token);
       case RemoveOnce(Bytes name) -> out.u8(84).bytes(name);
     }
@@ -38,14 +37,36 @@ final class LatchOnceCodec {
       case 81 -> new RemoveLatch(in.bytes());
       case 83 -> new FinishOnce(in.bytes(), FieldCodec.number(in, IdCommandCodec.TOKEN_MAX));
       case 84 -> new RemoveOnce(in.bytes());
-      case 85 -> readClaim(in);
+      case 85 -> readClaim(in, 0);
+      case 86 -> readClaim(in, readMaxHold(in));
       default -> throw new Malformed("unknown command " + tag);
     };
   }
 
-  private static ClaimOnce readClaim(ByteReader in) {
+  private static void writeClaim(ByteWriter out, ClaimOnce claim) {
+    if (claim.maxHoldMillis() == 0) {
+      out.u8(85);
+    } else {
+      out.u8(86).varint(claim.maxHoldMillis());
+    }
+    out.bytes(claim.name()).bytes(claim.period()).varint(claim.ttlMillis()).i64(claim.nonce());
+  }
+
+  private static long readMaxHold(ByteReader in) {
+    long millis = FieldCodec.millis(in);
+    if (millis == 0) {
+      throw new Malformed("the longest hold of a claim is 0");
+    }
+    return millis;
+  }
+
+  private static ClaimOnce readClaim(ByteReader in, long maxHoldMillis) {
     return new ClaimOnce(
-        in.bytes(), FieldCodec.bytes(in, Limits.PERIOD_BYTES_MAX), FieldCodec.millis(in), in.i64());
+        in.bytes(),
+        FieldCodec.bytes(in, Limits.PERIOD_BYTES_MAX),
+        FieldCodec.millis(in),
+        in.i64(),
+        maxHoldMillis);
   }
 
   private static ArriveLatch readArrive(ByteReader in) {

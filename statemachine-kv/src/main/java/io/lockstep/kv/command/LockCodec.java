@@ -29,6 +29,7 @@ final class LockCodec {
   static final int CONFIRM_WAITER = 57;
   static final int RELEASE_AFTER = 100;
   static final int RENEW_WITH_TTL = 101;
+  static final int BREAK_DEADLOCK = 109;
 
   private LockCodec() {}
 

@@ -28,6 +28,9 @@ public final class LockRequestCodec {
   /** Precedes one of the other tags if the server confirms that the client still waits. */
   static final int CONFIRMABLE = 56;
 
+  /** Precedes all other tags if the request has an {@link Intent}, which follows the request. */
+  static final int WITH_INTENT = 108;
+
   private LockRequestCodec() {}
 
   /** Returns the oldest request format that can encode the options of this command. */
@@ -56,6 +59,11 @@ public final class LockRequestCodec {
   }
 
   static void write(ByteWriter out, LockAcquire acquire) {
+    if (!acquire.intent().isNone()) {
+      write(out.u8(WITH_INTENT), acquire.with(Intent.NONE));
+      acquire.intent().write(out);
+      return;
+    }
     if (acquire.confirmable()) {
       out.u8(CONFIRMABLE);
     }
@@ -84,12 +92,18 @@ public final class LockRequestCodec {
 
   /** Reads what follows {@code tag}. */
   static LockAcquire read(ByteReader in, int tag) {
-    if (tag == CONFIRMABLE) {
-      int inner = in.u8();
-      if (inner != PLAIN && inner != ONE && inner != SEVERAL && inner != DELAYED) {
-        throw new Malformed("command " + inner + " is not an acquire request");
-      }
-      return read(in, inner).confirmable(true);
+    return tag == WITH_INTENT
+        ? readConfirmable(in, in.u8()).with(Intent.read(in))
+        : readConfirmable(in, tag);
+  }
+
+  private static LockAcquire readConfirmable(ByteReader in, int tag) {
+    return tag == CONFIRMABLE ? readOptions(in, in.u8()).confirmable(true) : readOptions(in, tag);
+  }
+
+  private static LockAcquire readOptions(ByteReader in, int tag) {
+    if (tag != PLAIN && tag != ONE && tag != SEVERAL && tag != DELAYED) {
+      throw new Malformed("command " + tag + " is not an acquire request");
     }
     LockName name = tag == PLAIN ? LockName.lock(in.bytes()) : FieldCodec.lockName(in);
     LeaseSource holder = FieldCodec.leaseSource(in);

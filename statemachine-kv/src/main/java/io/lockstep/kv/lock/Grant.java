@@ -20,6 +20,7 @@ import java.util.List;
  * @param tokenShared whether several grants of the lock were made in the same revision: then the
  *     token does not identify this grant
  * @param sinceMillis when it was granted, in cluster time
+ * @param waitedMillis the time in the queue; 0 if it was granted below level 6
  * @param requests the nonces of the acquire requests that share this grant. Cancelling one of them
  *     releases the lock only if it was the last one
  */
@@ -30,6 +31,7 @@ public record Grant(
     long token,
     boolean tokenShared,
     long sinceMillis,
+    long waitedMillis,
     List<Long> requests) {
   public Grant {
     requests = List.copyOf(requests);
@@ -50,6 +52,9 @@ public record Grant(
             .add(tokenShared)
             .add(sinceMillis);
     request.addOptionsTo(digest);
+    if (waitedMillis > 0) {
+      digest.add(waitedMillis);
+    }
     if (!requests.equals(List.of(ticket.nonce()))) {
       requests.forEach(digest::add);
     }
@@ -94,6 +99,7 @@ public record Grant(
   }
 
   private Grant with(LockRequest newRequest, List<Long> newRequests) {
-    return new Grant(ticket, lease, newRequest, token, tokenShared, sinceMillis, newRequests);
+    return new Grant(
+        ticket, lease, newRequest, token, tokenShared, sinceMillis, waitedMillis, newRequests);
   }
 }

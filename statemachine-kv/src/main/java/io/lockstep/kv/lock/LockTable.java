@@ -1,6 +1,8 @@
 package io.lockstep.kv.lock;
 
+import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import org.jspecify.annotations.Nullable;
@@ -178,5 +180,22 @@ public final class LockTable {
 
   private static long weightOf(@Nullable Lock lock) {
     return lock == null ? 0 : lock.weightBytes();
+  }
+
+  /** Whether the listed waiters of a cycle still wait, and still have their grants. */
+  public boolean hasIntact(Cycle cycle) {
+    for (Cycle.Link link : cycle.links()) {
+      Lock wanted = get(link.waitsFor());
+      Waiter waiter = wanted == null ? null : wanted.queue().get(link.ticket());
+      Lock blocked = get(link.blocks());
+      TicketId grant = link.grant();
+      if (waiter == null
+          || waiter.isDisconnected()
+          || blocked == null
+          || (grant != null && blocked.grants().get(grant) == null)) {
+        return false;
+      }
+    }
+    return true;
   }
 }

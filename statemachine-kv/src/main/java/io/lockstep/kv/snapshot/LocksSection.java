@@ -5,6 +5,7 @@ import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
@@ -56,7 +57,7 @@ final class LocksSection {
       out.end();
       MapCursor<TicketId, Grant> grants = lock.grants().cursor();
       for (Grant grant = grants.nextValue(); grant != null; grant = grants.nextValue()) {
-        writeGrant(out.begin(), lock.name(), grant);
+        writeGrant(out.begin(), lock.name(), grant, state.level());
         out.end();
       }
       for (Waiter waiter : lock.queue().first(lock.queue().size())) {
@@ -75,7 +76,7 @@ final class LocksSection {
     }
     long locks = Fields.readCount(in);
     for (long i = 0; i < locks; i++) {
-      state.locks.add(readLock(in), state.leases);
+      state.locks.add(readLock(in, state.level), state.leases);
     }
   }
 
@@ -104,7 +105,7 @@ final class LocksSection {
     }
   }
 
-  private static void writeGrant(ByteWriter out, LockName lock, Grant grant) {
+  private static void writeGrant(ByteWriter out, LockName lock, Grant grant, int level) {
     LockRequest request = grant.request();
     FieldCodec.write(out, grant.ticket());
     out.text(request.owner());
@@ -116,9 +117,12 @@ final class LocksSection {
     }
     out.varint(request.delayMillis()).varint(grant.requests().size());
     grant.requests().forEach(out::i64);
+    if (level >= Level.SIXTH) {
+      out.varint(grant.waitedMillis());
+    }
   }
 
-  private static Lock readLock(ItemReader in) throws IOException {
+  private static Lock readLock(ItemReader in, int level) throws IOException {
     ByteReader item = in.next();
     if (item.u8() != 0) {
       throw new Malformed("a lock does not start with the byte 0");
@@ -138,7 +142,7 @@ final class LocksSection {
     item.end();
     Grants grants = Grants.NONE;
     for (long i = 0; i < holders; i++) {
-      grants = addGrant(grants, name, in.next());
+      grants = addGrant(grants, name, in.next(), level);
     }
     Lock lock = new Lock(name, grants, WaitQueue.EMPTY, past, idleSince, delayEnd, nextWaiter);
     Waiter last = null;
@@ -153,8 +157,8 @@ final class LocksSection {
     return lock;
   }
 
-  private static Grants addGrant(Grants before, LockName lock, ByteReader in) {
-    Grant grant = readGrant(in, lock);
+  private static Grants addGrant(Grants before, LockName lock, ByteReader in, int level) {
+    Grant grant = readGrant(in, lock, level);
     in.end();
     if (!before.isEmpty() && (before.exclusive() || grant.request().mode() == LockMode.EXCLUSIVE)) {
       throw new Malformed("a lock with an exclusive holder has another holder");
@@ -169,7 +173,7 @@ final class LocksSection {
     return before.with(grant);
   }
 
-  private static Grant readGrant(ByteReader in, LockName lock) {
+  private static Grant readGrant(ByteReader in, LockName lock, int level) {
     TicketId ticket = FieldCodec.ticketId(in);
     String owner = FieldCodec.text(in);
     LeaseId lease = FieldCodec.leaseId(in);
@@ -185,7 +189,8 @@ final class LocksSection {
     for (int i = 0; i < count; i++) {
       requests.add(in.i64());
     }
-    return new Grant(ticket, lease, request, token, tokenShared, since, requests);
+    long waited = level >= Level.SIXTH ? Fields.number(in) : 0;
+    return new Grant(ticket, lease, request, token, tokenShared, since, waited, requests);
   }
 
   private static PastGrant readPast(ByteReader in) {

@@ -19,6 +19,7 @@ import io.lockstep.kv.lease.LeaseTable;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.Grants;
+import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
@@ -164,6 +165,7 @@ public final class NewEpoch {
         access(leases),
         backups(),
         before.tree().inNewEpoch(offset.revision(), committed, now),
+        IntentTable.EMPTY,
         0);
   }
 

@@ -170,7 +170,8 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.SIXTH,
               (state, out) -> state.tree().partials().write(out),
-              (in, state) -> state.tree = state.tree.with(PartialRequests.read(in))));
+              (in, state) -> state.tree = state.tree.with(PartialRequests.read(in))),
+          new Section(24, "intents", 1, Level.SIXTH, IntentsSection::write, IntentsSection::read));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

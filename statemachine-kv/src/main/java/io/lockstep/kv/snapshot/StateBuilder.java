@@ -6,6 +6,7 @@ import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.key.KeySpace;
+import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
@@ -35,6 +36,7 @@ final class StateBuilder {
   AccessState access = AccessState.EMPTY;
   OrderedMap<String, BackupSchedule> backups = BackupSchedule.NONE;
   Tree tree = Tree.INITIAL;
+  IntentTable intents = IntentTable.EMPTY;
 
   /** The keys at the oldest revision in {@link #log}. */
   KeySpace oldestKeys = KeySpace.EMPTY;
@@ -78,6 +80,7 @@ final class StateBuilder {
         access,
         backups,
         tree,
+        intents,
         0);
   }
 

@@ -2,6 +2,7 @@ package io.lockstep.kv.watch;
 
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.member.MemberRole;
@@ -80,6 +81,22 @@ public sealed interface Event {
     }
   }
 
+  /** A change of a lock, an election or a semaphore. */
+  sealed interface OfGrant extends Event {
+    LockKind kind();
+
+    Bytes name();
+
+    long token();
+
+    String owner();
+
+    @Nullable LeaseId lease();
+
+    /** Null unless a wait or a grant has ended. */
+    @Nullable LockTimes times();
+  }
+
   /** What happened to a lock. */
   enum LockChange {
     /** It has a new holder. */
@@ -115,12 +132,18 @@ public sealed interface Event {
       String owner,
       @Nullable LeaseId lease,
       long queueLength,
-      String reason)
-      implements Event {
+      String reason,
+      @Nullable LockTimes times)
+      implements OfGrant {
+    @Override
+    public LockKind kind() {
+      return LockKind.LOCK;
+    }
+
     @Override
     public long digest() {
       Digest digest =
-          new Digest(2)
+          LockTimes.addTo(new Digest(2), times)
               .add(change.name())
               .add(revision)
               .add(ordinal)
@@ -135,7 +158,7 @@ public sealed interface Event {
 
     @Override
     public long weightBytes() {
-      return 96L + name.length() + owner.length() + reason.length();
+      return LockTimes.weightOf(times) + 96L + name.length() + owner.length() + reason.length();
     }
   }
 
@@ -330,11 +353,17 @@ public sealed interface Event {
       String owner,
       @Nullable LeaseId lease,
       Bytes value,
-      long candidates)
-      implements Event {
+      long candidates,
+      @Nullable LockTimes times)
+      implements OfGrant {
+    @Override
+    public LockKind kind() {
+      return LockKind.ELECTION;
+    }
+
     @Override
     public long digest() {
-      return new Digest(5)
+      return LockTimes.addTo(new Digest(5), times)
           .add(change.name())
           .add(revision)
           .add(ordinal)
@@ -349,7 +378,7 @@ public sealed interface Event {
 
     @Override
     public long weightBytes() {
-      return 96L + name.length() + owner.length() + value.length();
+      return LockTimes.weightOf(times) + 96L + name.length() + owner.length() + value.length();
     }
   }
 
@@ -374,11 +403,17 @@ public sealed interface Event {
       @Nullable LeaseId lease,
       long permits,
       long permitsHeld,
-      long queueLength)
-      implements Event {
+      long queueLength,
+      @Nullable LockTimes times)
+      implements OfGrant {
+    @Override
+    public LockKind kind() {
+      return LockKind.SEMAPHORE;
+    }
+
     @Override
     public long digest() {
-      return new Digest(8)
+      return LockTimes.addTo(new Digest(8), times)
           .add(change.name())
           .add(revision)
           .add(ordinal)
@@ -394,7 +429,7 @@ public sealed interface Event {
 
     @Override
     public long weightBytes() {
-      return 96L + name.length() + owner.length();
+      return LockTimes.weightOf(times) + 96L + name.length() + owner.length();
     }
   }
 

@@ -17,6 +17,7 @@ import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of one event. It does not contain the revision and the ordinal, because these follow
@@ -35,6 +36,9 @@ final class EventCodec {
   private static final int SEMAPHORE = 8;
   private static final int ONCE = 9;
   private static final int SHARD = 10;
+
+  /** Precedes the {@link LockTimes} of an event, which precede the event. */
+  private static final int TIMES = 11;
 
   // Enum constants in the order of their codes.
   private static final List<LockChange> LOCK_CHANGES =
@@ -65,6 +69,10 @@ final class EventCodec {
   private EventCodec() {}
 
   static void write(ByteWriter out, Event event) {
+    LockTimes times = LockTimes.of(event);
+    if (times != null) {
+      times.write(out.u8(TIMES));
+    }
     switch (event) {
       case Event.OfKey _ -> out.u8(KEY);
       case Event.OfNode change -> TreeTableCodec.write(out.u8(NODE), change.node());
@@ -98,10 +106,7 @@ final class EventCodec {
   /** Reads an event after its first byte, which is neither {@link #KEY} nor {@link #NODE}. */
   static Event read(ByteReader in, int kind, long revision, int ordinal) {
     return switch (kind) {
-      case LOCK -> readOfLock(in, revision, ordinal, LockMode.EXCLUSIVE);
-      case SHARED_LOCK -> readOfLock(in, revision, ordinal, LockMode.SHARED);
-      case ELECTION -> readOfElection(in, revision, ordinal);
-      case SEMAPHORE -> readOfSemaphore(in, revision, ordinal);
+      case TIMES -> readOfGrant(in, LockTimes.read(in), in.u8(), revision, ordinal);
       case SHARD -> readOfShard(in, revision, ordinal);
       case LEASE ->
           new Event.OfLease(
@@ -129,6 +134,17 @@ final class EventCodec {
               Fields.node(in),
               Fields.constant(MemberTableCodec.ROLES, in),
               Fields.address(in));
+      default -> readOfGrant(in, null, kind, revision, ordinal);
+    };
+  }
+
+  private static Event readOfGrant(
+      ByteReader in, @Nullable LockTimes times, int kind, long revision, int ordinal) {
+    return switch (kind) {
+      case LOCK -> readOfLock(in, revision, ordinal, LockMode.EXCLUSIVE, times);
+      case SHARED_LOCK -> readOfLock(in, revision, ordinal, LockMode.SHARED, times);
+      case ELECTION -> readOfElection(in, revision, ordinal, times);
+      case SEMAPHORE -> readOfSemaphore(in, revision, ordinal, times);
       default -> throw new Malformed("unknown event " + kind);
     };
   }
@@ -168,7 +184,8 @@ final class EventCodec {
     }
   }
 
-  private static Event readOfLock(ByteReader in, long revision, int ordinal, LockMode mode) {
+  private static Event readOfLock(
+      ByteReader in, long revision, int ordinal, LockMode mode, @Nullable LockTimes times) {
     LockChange change = Fields.constant(LOCK_CHANGES, in);
     return new Event.OfLock(
         revision,
@@ -180,7 +197,8 @@ final class EventCodec {
         FieldCodec.text(in),
         Fields.lease(in),
         Fields.number(in),
-        change == LockChange.FORCED ? FieldCodec.text(in) : "");
+        change == LockChange.FORCED ? FieldCodec.text(in) : "",
+        times);
   }
 
   private static void writeOfElection(ByteWriter out, Event.OfElection event) {
@@ -190,7 +208,8 @@ final class EventCodec {
     out.bytes(event.value()).varint(event.candidates());
   }
 
-  private static Event readOfElection(ByteReader in, long revision, int ordinal) {
+  private static Event readOfElection(
+      ByteReader in, long revision, int ordinal, @Nullable LockTimes times) {
     return new Event.OfElection(
         revision,
         ordinal,
@@ -200,7 +219,8 @@ final class EventCodec {
         FieldCodec.text(in),
         Fields.lease(in),
         in.bytes(),
-        Fields.number(in));
+        Fields.number(in),
+        times);
   }
 
   private static void writeOfSemaphore(ByteWriter out, Event.OfSemaphore event) {
@@ -210,7 +230,8 @@ final class EventCodec {
     out.varint(event.permits()).varint(event.permitsHeld()).varint(event.queueLength());
   }
 
-  private static Event readOfSemaphore(ByteReader in, long revision, int ordinal) {
+  private static Event readOfSemaphore(
+      ByteReader in, long revision, int ordinal, @Nullable LockTimes times) {
     return new Event.OfSemaphore(
         revision,
         ordinal,
@@ -221,6 +242,7 @@ final class EventCodec {
         Fields.lease(in),
         Fields.number(in),
         Fields.number(in),
-        Fields.number(in));
+        Fields.number(in),
+        times);
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.Intents;
 import io.lockstep.kv.command.Failure.AmbiguousToken;
 import io.lockstep.kv.command.Failure.AnswersFull;
 import io.lockstep.kv.command.Failure.CandidateNotFound;
@@ -165,6 +166,7 @@ class ResultCodecTest {
           new ModeConflict(LockMode.SHARED),
           new PermitsDiffer(3),
           new Failure.SeparateLease(),
+          new Failure.Deadlock(Intents.cycle()),
           new SemaphoreLimitDiffers(10, 12),
           new LockGranted(SEMAPHORE, LockMode.SHARED, 47, LEASE, TICKET, 5_000, 4_000),
           new LockReleased(SEMAPHORE, 47),

@@ -43,7 +43,7 @@ final class ModelElections {
             grant.tokenShared(),
             grant.since());
     lock.grants.set(lock.grants.indexOf(grant), withValue);
-    model.history.election(ElectionChange.VALUE, lock, withValue);
+    model.history.election(ElectionChange.VALUE, lock, withValue, null);
     return new Proclaimed(lock.name, grant.token());
   }
 

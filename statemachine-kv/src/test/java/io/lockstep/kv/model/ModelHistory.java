@@ -7,6 +7,7 @@ import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Stamp;
+import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.member.MemberRole;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.ZnodeEvent;
@@ -19,6 +20,8 @@ import io.lockstep.kv.watch.Event.MemberChange;
 import io.lockstep.kv.watch.Event.NumberKind;
 import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.kv.watch.Event.ShardChange;
+import io.lockstep.kv.watch.LockTimes;
+import io.lockstep.kv.watch.LockTimes.Outcome;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -115,7 +118,11 @@ public final class ModelHistory {
     openEvents.add(new Event.OfKey(next(), openEvents.size(), change, key, current, previous));
   }
 
-  void election(ElectionChange change, ModelLocks.Lock lock, ModelLocks.@Nullable Grant grant) {
+  void election(
+      ElectionChange change,
+      ModelLocks.Lock lock,
+      ModelLocks.@Nullable Grant grant,
+      @Nullable LockTimes times) {
     boolean hasValue = change == ElectionChange.ELECTED || change == ElectionChange.VALUE;
     openEvents.add(
         new Event.OfElection(
@@ -127,15 +134,21 @@ public final class ModelHistory {
             grant == null ? "" : grant.owner(),
             grant == null ? null : grant.lease(),
             hasValue && grant != null ? grant.value() : Bytes.EMPTY,
-            lock.queue.size()));
+            lock.queue.size(),
+            times));
   }
 
   void lock(LockChange change, ModelLocks.Lock lock, ModelLocks.@Nullable Grant grant) {
-    lock(change, lock, grant, "");
+    lock(change, lock, grant, "", null);
   }
 
   void lock(
-      LockChange change, ModelLocks.Lock lock, ModelLocks.@Nullable Grant grant, String reason) {
+      LockChange change,
+      ModelLocks.Lock lock,
+      ModelLocks.@Nullable Grant grant,
+      String reason,
+      @Nullable LockTimes measured) {
+    LockTimes times = model.level >= 6 ? measured : null;
     if (lock.name.kind() == LockKind.ELECTION) {
       ElectionChange electionChange =
           switch (change) {
@@ -143,7 +156,7 @@ public final class ModelHistory {
             case RELEASED, EXPIRED, FORCED -> ElectionChange.VACANT;
             case QUEUE -> ElectionChange.CANDIDATES;
           };
-      election(electionChange, lock, grant);
+      election(electionChange, lock, grant, times);
       return;
     }
     if (lock.name.kind() == LockKind.SEMAPHORE) {
@@ -158,7 +171,8 @@ public final class ModelHistory {
               grant == null ? null : grant.lease(),
               grant == null ? 0 : grant.waiter().acquire.request().permits().count(),
               ModelPermits.held(lock),
-              lock.queue.size()));
+              lock.queue.size(),
+              times));
       return;
     }
     openEvents.add(
@@ -172,7 +186,28 @@ public final class ModelHistory {
             grant == null ? "" : grant.owner(),
             grant == null ? null : grant.lease(),
             lock.queue.size(),
-            reason));
+            reason,
+            times));
+  }
+
+  void granted(ModelLocks.Lock lock, ModelLocks.Grant grant) {
+    ModelLocks.Waiter waiter = grant.waiter();
+    waiter.waited = model.level >= 6 ? model.now - waiter.since : 0;
+    lock(
+        LockChange.ACQUIRED, lock, grant, "", new LockTimes(Outcome.GRANTED, waiter.waited, 0, ""));
+  }
+
+  void ended(ModelLocks.Lock lock, ModelLocks.Grant grant, GrantEnd end, String reason) {
+    LockChange change =
+        switch (end) {
+          case RELEASED, REVOKED -> LockChange.RELEASED;
+          case EXPIRED -> LockChange.EXPIRED;
+          case FORCED -> LockChange.FORCED;
+        };
+    LockTimes times =
+        new LockTimes(
+            Outcome.valueOf(end.name()), grant.waiter().waited, model.now - grant.since(), "");
+    lock(change, lock, grant, reason, times);
   }
 
   void node(ZnodeEvent change) {

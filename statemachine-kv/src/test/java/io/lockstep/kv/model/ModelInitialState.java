@@ -264,7 +264,8 @@ public final class ModelInitialState {
                   e.owner(),
                   e.lease(),
                   queueOf(latest),
-                  "");
+                  "",
+                  null);
           case Event.OfElection e ->
               new Event.OfElection(
                   revision,
@@ -275,7 +276,8 @@ public final class ModelInitialState {
                   e.owner(),
                   e.lease(),
                   e.value(),
-                  queueOf(latest));
+                  queueOf(latest),
+                  null);
           case Event.OfSemaphore e ->
               new Event.OfSemaphore(
                   revision,
@@ -287,7 +289,8 @@ public final class ModelInitialState {
                   e.lease(),
                   e.permits(),
                   ((Event.OfSemaphore) latest).permitsHeld(),
-                  queueOf(latest));
+                  queueOf(latest),
+                  null);
           default -> throw new AssertionError("not the event of a grant: " + grant);
         });
   }
@@ -309,13 +312,23 @@ public final class ModelInitialState {
                   "",
                   null,
                   queue,
-                  "");
+                  "",
+                  null);
           case Event.OfElection e ->
               new Event.OfElection(
-                  revision, 0, ElectionChange.VACANT, e.name(), 0, "", null, Bytes.EMPTY, queue);
+                  revision,
+                  0,
+                  ElectionChange.VACANT,
+                  e.name(),
+                  0,
+                  "",
+                  null,
+                  Bytes.EMPTY,
+                  queue,
+                  null);
           case Event.OfSemaphore e ->
               new Event.OfSemaphore(
-                  revision, 0, LockChange.QUEUE, e.name(), 0, "", null, 0, 0, queue);
+                  revision, 0, LockChange.QUEUE, e.name(), 0, "", null, 0, 0, queue, null);
           default -> throw new AssertionError("not the event of a lock: " + latest);
         });
   }

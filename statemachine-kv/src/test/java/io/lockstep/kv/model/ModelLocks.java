@@ -30,7 +30,6 @@ import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.PastGrant;
 import io.lockstep.kv.watch.Event.LeaseEnd;
-import io.lockstep.kv.watch.Event.LockChange;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,6 +83,9 @@ public final class ModelLocks {
     public final List<WaitingRequest> requests = new ArrayList<>();
 
     public long delay;
+
+    /** The time until the grant, if level 6 has recorded it. */
+    long waited;
 
     ModelConfirmations.Status status = ModelConfirmations.Status.CONNECTED;
 
@@ -312,7 +314,7 @@ public final class ModelLocks {
     Bytes value = waiter.acquire.request().value();
     Grant grant = new Grant(waiter, lease, value, model.history.next(), tokenShared, model.now);
     lock.grants.add(grant);
-    model.history.lock(LockChange.ACQUIRED, lock, grant);
+    model.history.granted(lock, grant);
     if (waited) {
       model.answers.granted(waiter.ticket);
     }
@@ -441,13 +443,7 @@ public final class ModelLocks {
     if (lock.past.size() > 16) {
       lock.past.removeFirst();
     }
-    LockChange change =
-        switch (end) {
-          case RELEASED, REVOKED -> LockChange.RELEASED;
-          case EXPIRED -> LockChange.EXPIRED;
-          case FORCED -> LockChange.FORCED;
-        };
-    model.history.lock(change, lock, ended, reason);
+    model.history.ended(lock, ended, end, reason);
   }
 
   /** Grants a free lock to its next waiters. A shared request waits behind an exclusive one. */

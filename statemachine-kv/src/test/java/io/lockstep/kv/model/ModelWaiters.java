@@ -15,6 +15,8 @@ import io.lockstep.kv.model.ModelLocks.Lock;
 import io.lockstep.kv.model.ModelLocks.Waiter;
 import io.lockstep.kv.model.ModelLocks.WaitingRequest;
 import io.lockstep.kv.watch.Event.LockChange;
+import io.lockstep.kv.watch.LockTimes;
+import io.lockstep.kv.watch.LockTimes.Outcome;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -147,7 +149,13 @@ public final class ModelWaiters {
     lock.queue.remove(waiter);
     lock.nextWaiter = lock.nextWaiter == waiter ? null : lock.nextWaiter;
     lock.idleSince = model.now;
-    model.history.lock(LockChange.QUEUE, lock, lock.latest());
+    model.history.lock(
+        LockChange.QUEUE,
+        lock,
+        lock.latest(),
+        "",
+        new LockTimes(
+            Outcome.GAVE_UP, model.now - waiter.since, 0, waiter.acquire.request().owner()));
   }
 
   /** Contract (Locks): a waiter leaves the queue when its wait has ended. */

@@ -1,9 +1,12 @@
 package io.lockstep.kv.random;
 
+import io.lockstep.kv.Intents;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.BackupReport;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Intent;
+import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaSubject;
@@ -48,6 +51,10 @@ public final class CommandExamples {
     commands.add(new Command.ReportBackup("default", 9, new BackupReport.Failed("upload", true)));
     commands.add(new Command.ReportBackup("default", 9, new BackupReport.Saved(7, 1, "a:/b")));
     commands.add(new Command.RetireBackups("default"));
+    commands.add(new Command.BreakDeadlock(Intents.cycle()));
+    Intent intent = new Intent(List.of(new Intent.HeldGrant(new LeaseId(7, 2), 5)), true, 1_000);
+    commands.add(Intents.request("l", "o").confirmable(true).with(intent));
+    commands.add(new Command.ClaimOnce(Bytes.utf8("job"), Bytes.utf8("p"), 5_000, 1, 60_000));
     TreeGenerator tree = new TreeGenerator(new SplittableRandom(1));
     for (int i = 0; i < 1_000; i++) {
       commands.add(tree.next());

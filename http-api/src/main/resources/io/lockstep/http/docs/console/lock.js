@@ -5,9 +5,11 @@ import { Action, Confirm } from "./dialog.js";
 import { duration, number } from "./format.js";
 import { useState } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
+import { LockProblems } from "./lock-problems.js";
 import { KINDS, ownerCell, ownerOf, timeLeft } from "./locks.js";
 import { bytesOf, fromText, label } from "./names.js";
 import { link } from "./route.js";
+import { Timeline } from "./timeline.js";
 import { Badge, Card, html, Input, Loaded, Name, Note, Table, textIfAny } from "./ui.js";
 import { Value } from "./value.js";
 
@@ -119,7 +121,8 @@ function LastHolders({ lock }) {
       columns=${columns} empty="The node remembers no earlier holder." />`;
 }
 
-export function Lock({ route: { view, name } }) {
+export function Lock({ route }) {
+  const { view, name } = route;
   const { may, hasLeader } = useSession();
   const allowed = may.name(KINDS[view].on, "read", name);
   const live = useLive(async () => allowed && readLock(view, name), [view, name, allowed]);
@@ -132,9 +135,11 @@ export function Lock({ route: { view, name } }) {
       ${lock?.limit && html`<small>${number(lock.permits_held)} of ${number(lock.limit)} permits</small>`}
     </div>
     <${Loaded} live=${live}>${() => !lock ? html`<${Note}>Your user may not read this name.<//>` : html`
+      <${LockProblems} kind=${KINDS[view].on} name=${name} />
       <${Holders} view=${view} name=${name} lock=${lock} />
       ${value && html`<${Value} bytes=${value} />`}
       <${Queue} view=${view} lock=${lock} />
+      <${Timeline} kind=${KINDS[view].on} route=${route} />
       <${LastHolders} lock=${lock} />
       <${CommandLine} line=${command(`${view} show`, [name], { stale: !hasLeader })} />`}
     <//>`;

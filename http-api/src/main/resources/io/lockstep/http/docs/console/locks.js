@@ -3,9 +3,11 @@ import { read, url } from "./api.js";
 import { command, CommandLine } from "./command.js";
 import { duration, number } from "./format.js";
 import { useLive, useSession } from "./live.js";
+import { LockProblems } from "./lock-problems.js";
 import { bytesOf, visible } from "./names.js";
 import { whyEmpty } from "./permissions.js";
 import { link } from "./route.js";
+import { Timeline } from "./timeline.js";
 import { AlsoReadable, Badge, Card, Filter, html, Loaded, Name, Note, Table, Tabs, textIfAny } from "./ui.js";
 
 const ROWS_MAX = 100;
@@ -77,7 +79,8 @@ export function LongestLocks() {
     <//>`;
 }
 
-export function Locks({ route: { view, query } }) {
+export function Locks({ route }) {
+  const { view, query } = route;
   const { hasLeader } = useSession();
   const prefix = query.prefix ?? "";
   const sort = query.sort === "held" ? "held" : "waited";
@@ -93,6 +96,7 @@ export function Locks({ route: { view, query } }) {
       <${Filter} name="Names that start with" value=${prefix} linkTo=${(prefix) => link(view, "", { prefix, sort })} />
       <${Tabs} name="Order" options=${[order("Longest wait", "waited"), order("Longest held", "held")]} />
     </div>
+    <${LockProblems} kind=${KINDS[view].on} prefix=${prefix} />
     <section class="card">
       <${Loaded} live=${live}>${({ locks, count }) => html`
         <${LockTable} view=${view} locks=${locks} prefix=${prefix} />
@@ -100,5 +104,6 @@ export function Locks({ route: { view, query } }) {
       <//>
       <${AlsoReadable} links=${others} />
     </section>
+    <${Timeline} kind=${KINDS[view].on} route=${route} />
     <${CommandLine} line=${command(view, [], { prefix, stale: !hasLeader })} />`;
 }

@@ -6,6 +6,7 @@ import { command } from "./command.js";
 import { Action, Confirm } from "./dialog.js";
 import { count, day, duration, number, roundedUp, size, time } from "./format.js";
 import { useSession } from "./live.js";
+import { LockProblems } from "./lock-problems.js";
 import { LongestLocks } from "./locks.js";
 import { visible } from "./names.js";
 import { link } from "./route.js";
@@ -97,6 +98,7 @@ export function Overview() {
     <h1 class="unseen">Overview</h1>
     ${cluster && html`<${Totals} state=${cluster.state} /><${Members} />`}
     <${ShardProblems} />
+    <${LockProblems} />
     ${cluster && html`<${Charts} /><${Backups} />`}
     <div class="columns wide">
       ${may.any("lock", "read") && html`<${LongestLocks} />`}

@@ -146,6 +146,7 @@ class DivergenceIT {
             wrong.access(),
             wrong.backups(),
             wrong.tree(),
+            wrong.intents(),
             0);
     files.save(meta, new KvSnapshot(wrongAtOnce));
   }

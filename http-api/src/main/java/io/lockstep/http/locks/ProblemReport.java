@@ -1,0 +1,147 @@
+package io.lockstep.http.locks;
+
+import io.lockstep.http.request.CycleText;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Cycle;
+import io.lockstep.kv.command.GuardKind;
+import io.lockstep.kv.command.LockKind;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.lock.DeadlockSearch;
+import io.lockstep.kv.lock.HoldLimit;
+import io.lockstep.kv.lock.Lock;
+import io.lockstep.kv.lock.LockProblem;
+import io.lockstep.kv.lock.Turnover;
+import io.lockstep.raft.bytes.Bytes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists deadlocks, overdue grants and locks whose holders keep failing. It reads the state in
+ * steps.
+ */
+final class ProblemReport {
+  private static final int STEP_ITEMS = 1_000;
+
+  private record Item(LockProblem problem, ObjectKind kind, Bytes name, String text) {}
+
+  private final Exchange exchange;
+  private final KvView view;
+  private final ReportScope scope;
+  private final VisibleNames names;
+  private final int limit;
+  private final List<Item> items = new ArrayList<>();
+  private boolean more;
+
+  ProblemReport(Exchange exchange, KvView view, ReportScope scope, int limit) {
+    this.exchange = exchange;
+    this.view = view;
+    this.scope = scope;
+    this.names = VisibleNames.of(exchange, view);
+    this.limit = limit;
+  }
+
+  void send(DeadlockSearch.Found deadlocks) {
+    deadlocks.lasting().stream().filter(view.waiters()::isIntact).forEach(this::addDeadlock);
+    scan(
+        view.waiters().intents().limits().cursor()::nextValue,
+        this::addIfOverdue,
+        () ->
+            scan(scope.candidates(view), this::addIfFailing, () -> answer(deadlocks.isComplete())));
+  }
+
+  private <T> void scan(Supplier<@Nullable T> source, Consumer<T> action, Runnable then) {
+    for (int i = 0; i < STEP_ITEMS; i++) {
+      T next = more ? null : source.get();
+      if (next == null) {
+        then.run();
+        return;
+      }
+      action.accept(next);
+    }
+    exchange.later(() -> scan(source, action, then));
+  }
+
+  private void addDeadlock(Cycle cycle) {
+    cycle.links().stream()
+        .map(Cycle.Link::waitsFor)
+        .filter(name -> scope.covers(name) && names.mayRead(name))
+        .findFirst()
+        .ifPresent(
+            name ->
+                add(
+                    LockProblem.DEADLOCK,
+                    ObjectKind.of(name.kind()),
+                    name.text(),
+                    () -> "Deadlock: " + CycleText.of(cycle, names::mayRead)));
+  }
+
+  private void addIfOverdue(HoldLimit hold) {
+    if (hold.isOverdue(view.knownMillis())) {
+      add(LockProblem.OVERDUE, hold.kind().object(), hold.name(), () -> overdueText(hold));
+    }
+  }
+
+  private String overdueText(HoldLimit hold) {
+    return "Overdue: %s has held the %s %s for %s, and its limit is %s"
+        .formatted(
+            hold.owner().isEmpty() ? "a client" : hold.owner(),
+            hold.kind() == GuardKind.ONCE ? "claim of" : hold.kind().object().text(),
+            hold.name().utf8(),
+            text(Math.ceilDiv(view.knownMillis() - hold.sinceMillis(), 1_000) * 1_000),
+            text(hold.maxHoldMillis()));
+  }
+
+  private static String text(long millis) {
+    return Duration.ofMillis(millis).toString().substring("PT".length()).toLowerCase(Locale.ROOT);
+  }
+
+  private void addIfFailing(Lock lock) {
+    Turnover turnover = Turnover.of(lock, view.knownMillis());
+    LockProblem problem = turnover.problem();
+    if (problem != null) {
+      add(
+          problem,
+          ObjectKind.of(turnover.kind()),
+          lock.name().text(),
+          () -> failingText(lock.name().text().utf8(), turnover));
+    }
+  }
+
+  private static String failingText(String name, Turnover turnover) {
+    String atLeast = turnover.ended() == Lock.PAST_MAX ? "at least " : "";
+    String fact =
+        turnover.kind() == LockKind.ELECTION
+            ? "Unstable: the election %s has lost %s%s leaders"
+                .formatted(name, atLeast, turnover.ended())
+            : "Expiring: %s%s grants of the %s %s have expired"
+                .formatted(
+                    atLeast, turnover.expired(), ObjectKind.of(turnover.kind()).text(), name);
+    return fact + " in " + Turnover.WINDOW_MINUTES + " minutes";
+  }
+
+  private void add(LockProblem problem, ObjectKind kind, Bytes name, Supplier<String> text) {
+    if (scope.covers(kind, name) && names.mayRead(kind, name)) {
+      more = items.size() == limit;
+      if (!more) {
+        items.add(new Item(problem, kind, name, text.get()));
+      }
+    }
+  }
+
+  private void answer(boolean isComplete) {
+    JsonWriter json = exchange.json().begin().name("items").beginArray();
+    for (Item item : items) {
+      json.begin().field("problem", item.problem().text()).field("kind", item.kind().text());
+      json.key("name", item.name()).field("text", item.text()).end();
+    }
+    json.endArray().field("more", more).field("complete", isComplete);
+    exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
+  }
+}

@@ -1,0 +1,105 @@
+package io.lockstep.http.locks;
+
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Times;
+import io.lockstep.kv.watch.LockTimes.Outcome;
+import java.util.BitSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Divides a period into cells, and marks those in which each owner has waited or held. Its size
+ * does not depend on the number of grants.
+ */
+final class Timeline implements SpanScan.Report {
+  static final int CELLS = 600;
+
+  private static final class Lane {
+    final BitSet waits = new BitSet();
+    final BitSet holds = new BitSet();
+    final BitSet expired = new BitSet();
+    final BitSet forced = new BitSet();
+    final BitSet deadlocks = new BitSet();
+    long grants;
+  }
+
+  private final SortedMap<String, Lane> lanes = new TreeMap<>();
+  private final Lane others = new Lane();
+  private final long sinceMillis;
+  private final long untilMillis;
+  private final int lanesMax;
+
+  Timeline(long sinceMillis, long untilMillis, int lanesMax) {
+    this.sinceMillis = sinceMillis;
+    this.untilMillis = Math.max(sinceMillis + 1, untilMillis);
+    this.lanesMax = lanesMax;
+  }
+
+  @Override
+  public void add(SpanScan.Span span) {
+    long end = span.endMillis();
+    if (span.startMillis() > untilMillis || end < sinceMillis) {
+      return;
+    }
+    Lane lane =
+        lanes.size() < lanesMax
+            ? lanes.computeIfAbsent(span.owner(), _ -> new Lane())
+            : lanes.getOrDefault(span.owner(), others);
+    if (span.waitedMillis() > 0) {
+      mark(lane.waits, span.startMillis(), span.waitEndMillis());
+    }
+    if (span.hasGrant() && span.waitEndMillis() <= untilMillis) {
+      lane.grants++;
+      mark(lane.holds, span.waitEndMillis(), end);
+    }
+    if (span.outcome() == Outcome.EXPIRED) {
+      mark(lane.expired, end, end);
+    } else if (span.outcome() == Outcome.FORCED) {
+      mark(lane.forced, end, end);
+    } else if (span.outcome() == Outcome.DEADLOCK) {
+      mark(lane.deadlocks, end, end);
+    }
+  }
+
+  private void mark(BitSet cells, long from, long to) {
+    if (from <= untilMillis && to >= sinceMillis) {
+      cells.set(cell(from), cell(to) + 1);
+    }
+  }
+
+  private int cell(long millis) {
+    return Math.clamp((millis - sinceMillis) * CELLS / (untilMillis - sinceMillis), 0, CELLS - 1);
+  }
+
+  @Override
+  public void write(JsonWriter json) {
+    json.field("since_time", Times.text(sinceMillis)).field("until_time", Times.text(untilMillis));
+    json.field("cells", CELLS).name("lanes").beginArray();
+    lanes.forEach((owner, lane) -> writeLane(json.begin().field("owner", owner), lane));
+    if (!others.waits.isEmpty() || !others.holds.isEmpty()) {
+      writeLane(json.begin(), others);
+    }
+    json.endArray();
+  }
+
+  private static void writeLane(JsonWriter json, Lane lane) {
+    json.field("grants", lane.grants);
+    writeRuns(json.name("waits"), lane.waits);
+    writeRuns(json.name("holds"), lane.holds);
+    writeRuns(json.name("expired"), lane.expired);
+    writeRuns(json.name("forced"), lane.forced);
+    writeRuns(json.name("deadlocks"), lane.deadlocks);
+    json.end();
+  }
+
+  private static void writeRuns(JsonWriter json, BitSet cells) {
+    json.beginArray();
+    int from = cells.nextSetBit(0);
+    while (from >= 0) {
+      int end = cells.nextClearBit(from);
+      json.beginArray().value(from).value(end).endArray();
+      from = cells.nextSetBit(end);
+    }
+    json.endArray();
+  }
+}

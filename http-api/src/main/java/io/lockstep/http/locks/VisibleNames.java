@@ -1,0 +1,35 @@
+package io.lockstep.http.locks;
+
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.access.Rights;
+import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which names a report shows to a client.
+ *
+ * @param rights null if the client may see all
+ */
+record VisibleNames(@Nullable Rights rights) {
+  static VisibleNames of(Exchange exchange, KvView view) {
+    Authorization reader = exchange.access().reader(view);
+    return new VisibleNames(reader == null ? null : reader.rights());
+  }
+
+  boolean mayRead(ObjectKind kind, Bytes name) {
+    return rights == null || rights.allows(kind, Verb.READ, name);
+  }
+
+  boolean mayRead(LockName name) {
+    return mayRead(ObjectKind.of(name.kind()), name.text());
+  }
+
+  boolean mayTake(LockName name) {
+    return rights == null || rights.allows(ObjectKind.of(name.kind()), Verb.WRITE, name.text());
+  }
+}

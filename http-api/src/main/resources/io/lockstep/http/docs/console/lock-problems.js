@@ -1,0 +1,23 @@
+// Shows deadlocks, overdue holders, and locks whose holders keep failing.
+import { readIfExists, url } from "./api.js";
+import { useLive, useSession } from "./live.js";
+import { bytesOf } from "./names.js";
+import { link } from "./route.js";
+import { Card, html, Note, Text, Warning } from "./ui.js";
+
+/** The node reads all locks for this report, so the page asks less often than for others. */
+const TICKS = 3;
+
+export function LockProblems({ kind, name, prefix }) {
+  const { tick } = useSession();
+  const { data } = useLive(
+    () => readIfExists(url("/v1/lock-reports/problems", { kind, name, prefix })), [kind, name, prefix], Math.floor(tick / TICKS));
+  return data?.items.length > 0 && html`
+    <${Card} title="Problems of locks">
+      ${data.items.map((item) => html`
+        <${Warning}>
+          <${Text} of=${`${item.text}.`} /> ${!name && item.kind !== "once" && html`<a href=${link(`${item.kind}s`, bytesOf(item, "name"))}>Details</a>`}
+        <//>`)}
+      ${(data.more || !data.complete) && html`<${Note}>Further locks may have problems.<//>`}
+    <//>`;
+}

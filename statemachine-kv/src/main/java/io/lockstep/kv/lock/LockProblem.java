@@ -1,0 +1,18 @@
+package io.lockstep.kv.lock;
+
+import java.util.Locale;
+
+/** The conditions of locks, elections, semaphores and claims that need an operator. */
+public enum LockProblem {
+  DEADLOCK,
+  /** A grant has outlived the limit that its holder has stated. */
+  OVERDUE,
+  /** The grants of a lock or semaphore keep expiring. */
+  EXPIRING,
+  /** The leaders of an election keep failing. */
+  UNSTABLE;
+
+  public String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

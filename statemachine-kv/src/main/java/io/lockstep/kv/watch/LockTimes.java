@@ -1,0 +1,75 @@
+package io.lockstep.kv.watch;
+
+import io.lockstep.kv.command.FieldCodec;
+import io.lockstep.kv.command.Fields;
+import io.lockstep.kv.map.Digest;
+import io.lockstep.raft.bytes.ByteReader;
+import io.lockstep.raft.bytes.ByteWriter;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The times of a wait or a grant that has ended, in cluster time. Events have them from level 6 on.
+ *
+ * @param waiter the owner of a waiter that got no grant; otherwise empty
+ */
+public record LockTimes(Outcome outcome, long waitedMillis, long heldMillis, String waiter) {
+  private static final List<Outcome> OUTCOMES = List.of(Outcome.values());
+
+  /** The order is part of the snapshot format. */
+  public enum Outcome {
+    /** The wait has ended with a grant. */
+    GRANTED,
+    /**
+     * The wait has timed out or was cancelled. The client libraries do both by ending the lease.
+     */
+    GAVE_UP,
+    /** The cluster has ended the wait to break a deadlock. */
+    DEADLOCK,
+    RELEASED,
+    EXPIRED,
+    FORCED,
+    REVOKED;
+
+    public boolean endsGrant() {
+      return this != GRANTED && hasGrant();
+    }
+
+    public boolean hasGrant() {
+      return this != GAVE_UP && this != DEADLOCK;
+    }
+
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The times of an event; null if it has none. */
+  public static @Nullable LockTimes of(Event event) {
+    return event instanceof Event.OfGrant change ? change.times() : null;
+  }
+
+  static Digest addTo(Digest digest, @Nullable LockTimes times) {
+    return times == null
+        ? digest
+        : digest
+            .add(times.outcome.name())
+            .add(times.waitedMillis)
+            .add(times.heldMillis)
+            .add(times.waiter);
+  }
+
+  static long weightOf(@Nullable LockTimes times) {
+    return times == null ? 0 : times.waiter.length();
+  }
+
+  void write(ByteWriter out) {
+    out.u8(Fields.code(OUTCOMES, outcome)).varint(waitedMillis).varint(heldMillis).text(waiter);
+  }
+
+  static LockTimes read(ByteReader in) {
+    return new LockTimes(
+        Fields.constant(OUTCOMES, in), Fields.number(in), Fields.number(in), FieldCodec.text(in));
+  }
+}
