@@ -131,6 +131,42 @@ groups:
           runbook: docs/how-to/respond-to-alerts.md#lockstepthreadstalled
 
       # Only the leader counts, because a node that is cut off reports an old state.
+      - alert: LockstepDeadlock
+        expr: max by (namespace, job, cycle) (lockstep_lock_deadlock_waiters and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Deadlock in {{ $labels.job }}: {{ or $labels.cycle "further cycles" }}'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepdeadlock
+
+      - alert: LockstepHolderOverdue
+        expr: max by (namespace, job, kind, prefix) (lockstep_lock_problems{problem="overdue"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} grants in {{ $labels.job }} have outlived their longest hold'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepholderoverdue
+
+      - alert: LockstepHoldersExpiring
+        expr: max by (namespace, job, kind, prefix) (lockstep_lock_problems{problem="expiring"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The holders of {{ $value }} names in {{ $labels.job }} keep expiring'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepholdersexpiring
+
+      - alert: LockstepElectionUnstable
+        expr: max by (namespace, job, kind, prefix) (lockstep_lock_problems{problem="unstable"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The leaders of {{ $value }} elections in {{ $labels.job }} keep failing'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepelectionunstable
+
       - alert: LockstepShardsUnowned
         expr: max by (namespace, job, group) (lockstep_shard_problems{problem="unowned"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
         for: 5m

@@ -228,3 +228,67 @@ tests:
           - { labels: '{alertname="LockstepShardsFailing", namespace="shop"}', value: 1 }
           - { labels: '{alertname="LockstepShardsReserved", namespace="shop"}', value: 1 }
           - { labels: '{alertname="LockstepRestartPending", namespace="shop"}', value: 1 }
+
+  - name: LockstepDeadlock follows the leader's view
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_lock_deadlock_waiters{cycle="x holds l and waits for l", job="a", instance="n1"}', values: '2x30' }
+      - { series: 'lockstep_lock_deadlock_waiters{cycle="x holds l and waits for l", job="a", instance="n2"}', values: '9x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepDeadlock }
+      - eval_time: 2m
+        alertname: LockstepDeadlock
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, cycle: x holds l and waits for l }
+            exp_annotations:
+              summary: 'Deadlock in a: x holds l and waits for l'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepdeadlock
+
+  - name: LockstepHolderOverdue follows the leader's view
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_lock_problems{problem="overdue", kind="lock", job="a", instance="n1"}', values: '2x30' }
+      - { series: 'lockstep_lock_problems{problem="overdue", kind="lock", job="a", instance="n2"}', values: '9x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepHolderOverdue }
+      - eval_time: 3m
+        alertname: LockstepHolderOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: lock }
+            exp_annotations:
+              summary: '2 grants in a have outlived their longest hold'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepholderoverdue
+
+  - name: LockstepHoldersExpiring follows the leader's view
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_lock_problems{problem="expiring", kind="lock", job="a", instance="n1"}', values: '2x30' }
+      - { series: 'lockstep_lock_problems{problem="expiring", kind="lock", job="a", instance="n2"}', values: '9x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepHoldersExpiring }
+      - eval_time: 6m
+        alertname: LockstepHoldersExpiring
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: lock }
+            exp_annotations:
+              summary: 'The holders of 2 names in a keep expiring'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepholdersexpiring
+
+  - name: LockstepElectionUnstable follows the leader's view
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_lock_problems{problem="unstable", kind="election", job="a", instance="n1"}', values: '2x30' }
+      - { series: 'lockstep_lock_problems{problem="unstable", kind="election", job="a", instance="n2"}', values: '9x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepElectionUnstable }
+      - eval_time: 6m
+        alertname: LockstepElectionUnstable
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: election }
+            exp_annotations:
+              summary: 'The leaders of 2 elections in a keep failing'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepelectionunstable

@@ -71,6 +71,15 @@ final class ClientOptions {
               + " 100ms to 1h (default: 4s).")
   private String etcdProgressInterval = "4s";
 
+  @Option(
+      names = "--lock-metric-prefix",
+      split = ",",
+      paramLabel = "PREFIX",
+      description =
+          "Gives the locks, elections and semaphores with this prefix their own series in the"
+              + " metrics; repeatable, up to 32 (default: none).")
+  private List<String> lockMetricPrefixes = List.of();
+
   Address address() {
     return OptionValues.parse("--client", client, Address::parse);
   }
@@ -88,6 +97,7 @@ final class ClientOptions {
         connectionsPerAddress,
         OptionValues.duration("--etcd-progress-interval", etcdProgressInterval, 100).toMillis(),
         zookeeper,
-        OptionValues.addressIfAny("--client-plain", plain));
+        OptionValues.addressIfAny("--client-plain", plain),
+        lockMetricPrefixes.stream().map(String::strip).toList());
   }
 }

@@ -26,16 +26,23 @@ public record ClientRules(
     int connectionsPerAddressMax,
     long etcdProgressMillis,
     @Nullable ZooKeeperPort zookeeper,
-    @Nullable Address plain) {
+    @Nullable Address plain,
+    List<String> lockMetricPrefixes) {
+  private static final int PREFIXES_MAX = 32;
+
   /** The defaults of the options. */
   public static final ClientRules DEFAULT =
-      new ClientRules(List.of(), 20_000, 2_000, 4_000, null, null);
+      new ClientRules(List.of(), 20_000, 2_000, 4_000, null, null, List.of());
 
   private static final String ORIGIN_FORM =
       "--allow-origin is scheme, host and port, such as https://console.example";
 
   public ClientRules {
     origins = origins.stream().map(ClientRules::origin).toList();
+    if (lockMetricPrefixes.size() > PREFIXES_MAX) {
+      throw new IllegalArgumentException(
+          "--lock-metric-prefix has too many prefixes: give at most " + PREFIXES_MAX);
+    }
     if (connectionsMax < 1 || connectionsPerAddressMax < 1) {
       throw new IllegalArgumentException(
           "--connections and --connections-per-address must be at least 1");

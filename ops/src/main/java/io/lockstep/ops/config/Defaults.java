@@ -39,6 +39,7 @@ public final class Defaults implements IDefaultValueProvider {
           "LOCKSTEP_CLI_JAVA_OPTS",
           "LOCKSTEP_CLIENT_CONFIG",
           "LOCKSTEP_ENDPOINTS",
+          "LOCKSTEP_HOLDING",
           "LOCKSTEP_LOCK_NAME",
           "LOCKSTEP_LOCK_TOKEN",
           "LOCKSTEP_RUN",

@@ -9,6 +9,8 @@ import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TlsFolders;
 import io.lockstep.ops.metrics.BackupMeters;
+import io.lockstep.ops.metrics.LockMeters;
+import io.lockstep.ops.metrics.LockProblemMeters;
 import io.lockstep.ops.metrics.NodeMetrics;
 import io.lockstep.ops.metrics.QuotaMeters;
 import io.lockstep.ops.metrics.RaftMeters;
@@ -19,6 +21,7 @@ import io.lockstep.ops.stall.CountingTransport;
 import io.lockstep.ops.stall.StallDetector;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.RaftOptions;
+import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.core.RaftCore;
 import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.node.NodeClock;
@@ -139,6 +142,7 @@ final class NodeAssembly {
     coordinator.start();
     raft.start(() -> transport.start(new PeerMessageRouter(raft, coordinator)));
     bindServiceMeters(metrics, coordinator, transport);
+    bindLockMeters(metrics, coordinator, machine);
     bindNodeMeters(metrics, raft, http, machine);
     checks.log(LogQueue.ofProcess());
     checks.limits(transport, machine, config, raftOptions());
@@ -211,6 +215,21 @@ final class NodeAssembly {
         "Nodes of a replaced cluster that still try to connect to this cluster",
         coordinator.reports()::predecessorMembers,
         List::size);
+  }
+
+  private void bindLockMeters(
+      NodeMetrics metrics, Coordinator coordinator, KvStateMachine machine) {
+    List<String> prefixes = config.clients().lockMetricPrefixes();
+    machine.setListener(
+        new LockMeters(
+            metrics,
+            prefixes,
+            term -> {
+              RaftStatus status = coordinator.status();
+              return status.isLeader() && status.term() == term;
+            }));
+    LockProblemMeters.bind(
+        metrics, prefixes, () -> coordinator.local().view(), coordinator::deadlocks);
   }
 
   private void bindNodeMeters(

@@ -103,7 +103,8 @@ class AddressFormsTest {
                 1,
                 100,
                 null,
-                null)
+                null,
+                List.of())
             .origins());
   }
 }

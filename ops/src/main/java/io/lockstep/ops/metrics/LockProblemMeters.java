@@ -1,0 +1,121 @@
+package io.lockstep.ops.metrics;
+
+import io.lockstep.http.request.CycleText;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Cycle;
+import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.lock.DeadlockSearch;
+import io.lockstep.kv.lock.HoldLimit;
+import io.lockstep.kv.lock.Lock;
+import io.lockstep.kv.lock.LockProblem;
+import io.lockstep.kv.lock.Turnover;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.raft.bytes.Bytes;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The gauges for the problems of locks and for the oldest wait. Each scrape reads all locks, on its
+ * own thread.
+ */
+public final class LockProblemMeters {
+  private static final List<ObjectKind> KINDS =
+      List.of(ObjectKind.LOCK, ObjectKind.ELECTION, ObjectKind.SEMAPHORE, ObjectKind.ONCE);
+  private static final int NAMED_CYCLES_MAX = 5;
+  private static final int CYCLE_CHARS_MAX = 500;
+
+  private final MeterRegistry registry;
+  private final LockSeries<Tags> series;
+  private final MultiGauge cycles;
+  private volatile Map<Tags, Long> values = Map.of();
+
+  private LockProblemMeters(MeterRegistry registry, List<String> prefixes) {
+    this.registry = registry;
+    cycles =
+        MultiGauge.builder("lockstep.lock.deadlock.waiters")
+            .description("Waiters in the cycle of a deadlock")
+            .register(registry);
+    series = new LockSeries<>(KINDS, prefixes, this::register);
+  }
+
+  public static void bind(
+      NodeMetrics metrics,
+      List<String> prefixes,
+      Supplier<KvView> views,
+      Supplier<DeadlockSearch.Found> deadlocks) {
+    LockProblemMeters meters = new LockProblemMeters(metrics.registry(), prefixes);
+    metrics.beforeScrape(() -> meters.update(views.get(), deadlocks.get().lasting()));
+  }
+
+  private Tags register(Tags tags) {
+    Gauge.builder("lockstep.lock.oldest.wait.seconds", () -> values.getOrDefault(tags, 0L) / 1e3)
+        .description("Age of the oldest wait")
+        .tags(tags)
+        .register(registry);
+    for (LockProblem problem : LockProblem.values()) {
+      Tags all = tags.and("problem", problem.text());
+      Gauge.builder("lockstep.lock.problems", () -> values.getOrDefault(all, 0L))
+          .description("Deadlocks, overdue grants, and names whose holders keep failing")
+          .tags(all)
+          .register(registry);
+    }
+    return tags;
+  }
+
+  private void update(KvView view, List<Cycle> deadlocks) {
+    Map<Tags, Long> found = new HashMap<>();
+    long now = view.knownMillis();
+    deadlocks.forEach(
+        cycle -> count(found, tagsOf(cycle.first().waitsFor()), LockProblem.DEADLOCK));
+    MapCursor<?, HoldLimit> holds = view.waiters().intents().limits().cursor();
+    for (HoldLimit hold = holds.nextValue(); hold != null; hold = holds.nextValue()) {
+      if (hold.isOverdue(now)) {
+        count(found, series.of(hold.kind().object(), hold.name()), LockProblem.OVERDUE);
+      }
+    }
+    MapCursor<?, Lock> locks = view.listings().locks(LockName.lock(Bytes.EMPTY));
+    for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+      LockProblem problem = Turnover.of(lock, now).problem();
+      if (problem != null) {
+        count(found, tagsOf(lock.name()), problem);
+      }
+      if (!lock.queue().isEmpty()) {
+        found.merge(
+            tagsOf(lock.name()),
+            view.listings().longestWaitMillis(lock) + now - view.clusterTimeMillis(),
+            Math::max);
+      }
+    }
+    values = found;
+    nameCycles(deadlocks);
+  }
+
+  /** The row without a text is always there, so that the metric exists without a deadlock. */
+  private void nameCycles(List<Cycle> deadlocks) {
+    Map<String, Integer> waiters = new HashMap<>(Map.of("", 0));
+    for (Cycle cycle : deadlocks) {
+      String text = waiters.size() > NAMED_CYCLES_MAX ? "" : CycleText.of(cycle, name -> true);
+      int[] kept = text.codePoints().limit(CYCLE_CHARS_MAX).toArray();
+      waiters.merge(new String(kept, 0, kept.length), cycle.length(), Integer::sum);
+    }
+    List<MultiGauge.Row<?>> rows = new ArrayList<>();
+    waiters.forEach((text, count) -> rows.add(MultiGauge.Row.of(Tags.of("cycle", text), count)));
+    cycles.register(rows, true);
+  }
+
+  private Tags tagsOf(LockName name) {
+    return series.of(ObjectKind.of(name.kind()), name.text());
+  }
+
+  private static void count(Map<Tags, Long> found, Tags tags, LockProblem problem) {
+    found.merge(tags.and("problem", problem.text()), 1L, Long::sum);
+  }
+}
