@@ -21,6 +21,7 @@ from ._errors import (
 from ._expiry import Expiry
 from ._grant import Acquired, Target
 from ._idle_leases import OwnLease
+from ._intent import NO_INTENT, Intent, enclosing_grants
 from ._leases import Leases, lease_deletion, lease_renewal
 from ._process import check_process
 from ._request import Receipt, Request, Response
@@ -53,7 +54,9 @@ class Acquisition(Generic[G]):
         ttl: Duration,
         wait: Duration = 0,
         cancel: threading.Event | None = None,
+        intent: Intent = NO_INTENT,
     ) -> None:
+        self._intent = intent
         self._leases = leases
         self._api = leases.api
         self._new_grant = new_grant
@@ -86,6 +89,7 @@ class Acquisition(Generic[G]):
         try:
             try:
                 if not admitted:
+                    waiter.holding = enclosing_grants(room.pid)
                     waiter.await_turn(self._cancel)
                 return self._acquire_by(waiter.end, 0 if waiter.is_overdue() else wait)
             finally:
@@ -133,7 +137,9 @@ class Acquisition(Generic[G]):
 
     def _acquire_if_free(self, end: float, wait: float) -> Acquired | None:
         """Needs only one request, and no permission for leases. Returns None to wait."""
-        request = self._target.acquisition({**self._fields, "ttl": self._ttl})
+        request = self._target.acquisition(
+            {**self._fields, "ttl": self._ttl}, self._intent.headers()
+        )
         while True:
             try:
                 response = self._create(request, self._target.release)
@@ -195,7 +201,9 @@ class Acquisition(Generic[G]):
             self._position = self._grant_lease()
         lease, timer = self._position
         if self._ticket is None:
-            request = self._target.acquisition({**self._fields, "lease": lease.id, "keep": True})
+            assert self._waiter
+            fields = {**self._fields, "lease": lease.id, "keep": True}
+            request = self._target.acquisition(fields, self._intent.headers(self._waiter.holding))
         else:
             request = Request("GET", self._target.path(), {"ticket": self._ticket})
         try:
@@ -252,6 +260,8 @@ class Acquisition(Generic[G]):
         timer = self._leases.start_renewing(
             cleanup, target.subject(), expiry, renewal, self._cancel
         )
+        if limit := self._intent.hold_millis():
+            timer.hold_end = timer.clock() + limit / 1000
         return Acquired(target, token, lease_id, timer, cleanup, own_lease, shares_token)
 
     def _guards_accept_leases(self, lease_id: str) -> bool:

@@ -13,6 +13,7 @@ from ._election import Election
 from ._encoding import Data, Duration, Json, seconds, ttl_text
 from ._grant import Grant, Target
 from ._ids import Ids
+from ._intent import Intent
 from ._keys import Keys
 from ._lease import Lease, take_lease
 from ._leases import Leases
@@ -77,6 +78,8 @@ class Client:
         ttl: Duration = 15,
         shared: bool = False,
         cancel: threading.Event | None = None,
+        max_hold: Duration | None = None,
+        fail_on_deadlock: bool = False,
     ) -> Grant:
         """Acquires a lock, or several together. Raises BusyError when the wait is over.
 
@@ -85,20 +88,33 @@ class Client:
             ttl: the time after which the cluster frees the lock of a failed client.
             shared: other shared holders may have the lock at the same time.
             cancel: ends the wait with CancelledError, and later sets `stop` of the grant.
+            max_hold: after this time the grant is in doubt for good, so that the work stops.
+            fail_on_deadlock: a wait in a deadlock may raise LockstepError with the code "deadlock".
         """
         names = tuple(dict.fromkeys((name, *more_names)))
         if shared and len(names) > 1:
             raise ValueError("Several locks cannot be shared. Acquire each one alone.")
         fields = {"mode": "shared" if shared else None}
-        acquisition = self._acquisition(Target("lock", names), fields, ttl, wait, cancel)
+        intent = Intent(max_hold, fail_on_deadlock)
+        acquisition = self._acquisition(Target("lock", names), fields, intent, ttl, wait, cancel)
         return self._leases.acquire(acquisition.take)
 
     def mutex(
-        self, name: str, *, wait: Duration = math.inf, ttl: Duration = 15, shared: bool = False
+        self,
+        name: str,
+        *,
+        wait: Duration = math.inf,
+        ttl: Duration = 15,
+        shared: bool = False,
+        max_hold: Duration | None = None,
+        fail_on_deadlock: bool = False,
     ) -> Mutex:
         """Returns a reusable object for a lock. `wait` applies to its blocks and its decorator."""
         target, fields = Target("lock", (name,)), {"mode": "shared" if shared else None}
-        return Mutex(self._leases, name, wait, partial(self._acquisition, target, fields, ttl))
+        intent = Intent(max_hold, fail_on_deadlock)
+        return Mutex(
+            self._leases, name, wait, partial(self._acquisition, target, fields, intent, ttl)
+        )
 
     def lock_status(self, name: str) -> LockStatus:
         """Returns the holders and the queue of a lock."""
@@ -113,11 +129,16 @@ class Client:
         wait: Duration = 0,
         ttl: Duration = 15,
         cancel: threading.Event | None = None,
+        max_hold: Duration | None = None,
+        fail_on_deadlock: bool = False,
     ) -> Grant:
         """Acquires `permits` of the `limit` that all clients share. The rest is as for a lock."""
         fields = {"limit": limit, "permits": permits}
         target = Target("semaphore", (name,))
-        return self._leases.acquire(self._acquisition(target, fields, ttl, wait, cancel).take)
+        intent = Intent(max_hold, fail_on_deadlock)
+        return self._leases.acquire(
+            self._acquisition(target, fields, intent, ttl, wait, cancel).take
+        )
 
     def election(
         self,
@@ -191,6 +212,7 @@ class Client:
         every: Duration | None = None,
         period: str | None = None,
         ttl: Duration = 15,
+        max_hold: Duration | None = None,
     ) -> Claim:
         """Claims the work of a period. Raises BusyError if that work runs or is done.
 
@@ -203,7 +225,9 @@ class Client:
         elif every is not None or period is None:
             raise ValueError("Give either every or period.")
         claim, target = partial(Claim, period=period), Target("once", (name,))
-        acquisition = Acquisition(self._leases, claim, target, {"period": period}, ttl)
+        acquisition = Acquisition(
+            self._leases, claim, target, {"period": period}, ttl, intent=Intent(max_hold)
+        )
         return self._leases.acquire(acquisition.take)
 
     def lease(self, ttl: Duration = 15, *, labels: Mapping[str, str] | None = None) -> Lease:
@@ -268,9 +292,10 @@ class Client:
         self,
         target: Target,
         fields: Json,
+        intent: Intent,
         ttl: Duration,
         wait: Duration,
         cancel: threading.Event | None = None,
     ) -> Acquisition[Grant]:
         fields = {**fields, "owner": self._api.settings.owner_name()}
-        return Acquisition(self._leases, Grant, target, fields, ttl, wait, cancel)
+        return Acquisition(self._leases, Grant, target, fields, ttl, wait, cancel, intent)

@@ -161,6 +161,7 @@ def _lead(work: Callable[[Leadership], object], leadership: Leadership) -> bool:
     try:
         try:
             timer.block_thread = threading.get_ident()
+            leadership._enclose(is_block=False)
             finish_work(work(leadership))
             return timer.is_live() and not timer.was_doubted
         finally:

@@ -9,6 +9,7 @@ from ._cleanup import Cleanup
 from ._encoding import Json, escape, without_none
 from ._errors import GrantLostError, LockstepError
 from ._idle_leases import OwnLease
+from ._intent import Enclosure
 from ._lease import Held
 from ._leases import Leases, lease_deletion, lease_renewal
 from ._renewer import Renewal
@@ -48,10 +49,12 @@ class Target:
     def path(self) -> str:
         return f"/v1/{_WORDS[self.kind][0]}/{escape(self.names[0])}"
 
-    def acquisition(self, fields: Json) -> Request:
+    def acquisition(self, fields: Json, headers: dict[str, str] | None = None) -> Request:
         if len(self.names) > 1:
-            return Request("POST", "/v1/locks:acquire", body={**fields, "names": self.names})
-        return Request("POST", f"{self.path()}:{_WORDS[self.kind][1]}", body=fields)
+            path, fields = "/v1/locks:acquire", {**fields, "names": self.names}
+        else:
+            path = f"{self.path()}:{_WORDS[self.kind][1]}"
+        return Request("POST", path, body=fields, headers=headers or {})
 
     def renewal(self, lease_id: str) -> Renewal:
         """Renews the grant itself, because its lease can outlive a forced release."""
@@ -118,8 +121,21 @@ class Grant(Held, Guard):
         Held.__init__(self, leases, acquired.timer, acquired.cleanup)
         Guard.__init__(self, acquired)
         self._first_end = threading.Lock()
+        self._enclosure: Enclosure | None = None
+
+    def _enclose(self, is_block: bool) -> None:
+        self._end_enclosure()
+        if self._acquired.target.kind != "once":
+            name = f"{self._acquired.lease_id}:{self.token}"
+            self._enclosure = Enclosure(name, self._timer.pid, is_block)
+            self._enclosure.begin()
+
+    def _end_enclosure(self) -> None:
+        if self._enclosure:
+            self._enclosure.end()
 
     def _release(self) -> None:
+        self._end_enclosure()
         if self._timer.is_inherited():
             raise self._timer.lost_error()
         if not self._first_end.acquire(blocking=False):
@@ -165,6 +181,7 @@ class Grant(Held, Guard):
         # Another thread may be making the lease idle while the clean-up deletes it.
         self._prevent_reuse()
         super()._abandon()
+        self._end_enclosure()
 
 
 def as_guard(setting: str, grant: Guard) -> Guard:

@@ -84,6 +84,7 @@ class Held(ABC):
                     f"{self._timer.subject} is already in use by a with block, whose end"
                     " releases it. Acquire it again for each block."
                 )
+            self._enclose(is_block=True)
             return self
         except BaseException:
             # Python does not call __exit__ now, and the program may have no other reference.
@@ -117,6 +118,9 @@ class Held(ABC):
 
     @abstractmethod
     def _release(self) -> None: ...
+
+    def _enclose(self, is_block: bool) -> None:  # noqa: B027 Nobody waits for a lease.
+        """Records that the caller keeps it while it waits for other grants."""
 
     def _finish(self) -> None:
         """Ends a `with` block that has raised no exception."""

@@ -88,7 +88,9 @@ class Mutex:
         wait = 0 if not blocking else math.inf if timeout == -1 else timeout
         hold = _Hold(is_block=False)
         try:
-            self._acquire(hold, wait)
+            grant = self._acquire(hold, wait)
+            if not hold.generator:
+                grant._enclose(is_block=False)
         except BaseException as error:
             self._abandon(hold, ends_block=False)
             if isinstance(error, BusyError):

@@ -1,6 +1,7 @@
 """Derives the state of a lease from its deadline and the clock."""
 
 import enum
+import math
 import os
 import threading
 from collections.abc import Callable
@@ -32,6 +33,7 @@ class LeaseTimer:
 
     Attributes:
         block_thread: the thread that has entered the `with` block, if there is one.
+        hold_end: the time from which it stays in doubt, although the renewals go on.
         twin: the timer that the stand-in renews in place of this one.
     """
 
@@ -46,11 +48,12 @@ class LeaseTimer:
         self.doubts = 0
         self.twin: LeaseTimer | None = None
         self.block_thread: int | None = None
-        self._has_failed = self._is_closing = False
+        self.hold_end = math.inf
+        self._has_failed = self._is_closing = self._has_reached_limit = False
         self.clock = clock
         self.log = log
         self._cancel = cancel
-        self._pid = os.getpid()
+        self.pid = os.getpid()
         # A signal handler may check a grant while its thread is inside this class.
         self._lock = threading.RLock()
         self._state = GrantState.HELD
@@ -64,7 +67,7 @@ class LeaseTimer:
 
     def is_inherited(self) -> bool:
         """Returns whether this process is a fork of the holder."""
-        return os.getpid() != self._pid
+        return os.getpid() != self.pid
 
     def state(self) -> GrantState:
         if self.is_inherited():
@@ -77,6 +80,12 @@ class LeaseTimer:
                 self.expiry = twin.expiry
             if now >= self.expiry.deadline:
                 self.lose("no renewal succeeded in time." + self._renewal_failure)
+            elif now >= self.hold_end and not self._has_reached_limit:
+                self._doubt()
+                self._has_reached_limit = True
+                self.log.warning(
+                    "%s has reached its max_hold, so its work must stop.", self.subject
+                )
             elif self._state is GrantState.HELD and self.expiry.is_in_doubt(now):
                 self._doubt()
                 message = "%s is in doubt, because no renewal has succeeded.%s"
@@ -95,6 +104,7 @@ class LeaseTimer:
         state = self.state()
         if state is GrantState.IN_DOUBT:
             cause = "the client was closed" if self._is_closing else "its renewals fail"
+            cause = "it has reached its max_hold" if self._has_reached_limit else cause
             message = f"{self.subject} is in doubt, because {cause}. Stop the work."
             raise GrantLostError("grant-in-doubt", message)
         if state is GrantState.LOST:
@@ -151,7 +161,9 @@ class LeaseTimer:
             self._renew_at = expiry.renew_at
             self._overdue_at = expiry.renew_at + expiry.ttl / 12
             self._renewal_failure = ""
-            stays_in_doubt = self._is_closing or expiry.is_in_doubt(self.clock())
+            stays_in_doubt = (
+                self._is_closing or self._has_reached_limit or expiry.is_in_doubt(self.clock())
+            )
             if self._state is GrantState.IN_DOUBT and not stays_in_doubt:
                 self._state = GrantState.HELD
                 self.log.info("%s is held again.", self.subject)

@@ -46,6 +46,7 @@ class Waiter:
 
     def __init__(self, room: "WaitingRoom", key: Hashable, subject: str, wait: float) -> None:
         self.room = room
+        self.holding = ""  # the grants that the caller keeps meanwhile
         self.key = key
         self.end = room.transport.clock() + wait
         self.is_admitted = self.is_told_busy = self._has_queued = False

@@ -57,25 +57,69 @@ class Client:
         wait: Duration = 0,
         ttl: Duration = 15,
         shared: bool = False,
+        max_hold: Duration | None = None,
+        fail_on_deadlock: bool = False,
     ) -> Opening[Grant]:
         """Acquires a lock, or several together. Raises BusyError when the wait is over."""
-        lock = partial(self._blocking.lock, name, *more_names, wait=wait, ttl=ttl, shared=shared)
+        lock = partial(
+            self._blocking.lock,
+            name,
+            *more_names,
+            wait=wait,
+            ttl=ttl,
+            shared=shared,
+            max_hold=max_hold,
+            fail_on_deadlock=fail_on_deadlock,
+        )
         return acquire(self._threads, Grant, lock, Wait(wait, "lock", (name, *more_names)))
 
     def mutex(
-        self, name: str, *, wait: Duration = math.inf, ttl: Duration = 15, shared: bool = False
+        self,
+        name: str,
+        *,
+        wait: Duration = math.inf,
+        ttl: Duration = 15,
+        shared: bool = False,
+        max_hold: Duration | None = None,
+        fail_on_deadlock: bool = False,
     ) -> Mutex:
         """Returns a reusable object for a lock."""
-        return Mutex(name, partial(self.lock, name, wait=wait, ttl=ttl, shared=shared))
+        return Mutex(
+            name,
+            partial(
+                self.lock,
+                name,
+                wait=wait,
+                ttl=ttl,
+                shared=shared,
+                max_hold=max_hold,
+                fail_on_deadlock=fail_on_deadlock,
+            ),
+        )
 
     lock_status = on_thread(_client.Client.lock_status)
 
     def semaphore(
-        self, name: str, *, limit: int, permits: int = 1, wait: Duration = 0, ttl: Duration = 15
+        self,
+        name: str,
+        *,
+        limit: int,
+        permits: int = 1,
+        wait: Duration = 0,
+        ttl: Duration = 15,
+        max_hold: Duration | None = None,
+        fail_on_deadlock: bool = False,
     ) -> Opening[Grant]:
         """Acquires `permits` of the `limit` that all clients share. The rest is as for a lock."""
         function = partial(
-            self._blocking.semaphore, name, limit=limit, permits=permits, wait=wait, ttl=ttl
+            self._blocking.semaphore,
+            name,
+            limit=limit,
+            permits=permits,
+            wait=wait,
+            ttl=ttl,
+            max_hold=max_hold,
+            fail_on_deadlock=fail_on_deadlock,
         )
         return acquire(self._threads, Grant, function, Wait(wait, "semaphore", (name,)))
 
@@ -137,9 +181,12 @@ class Client:
         every: Duration | None = None,
         period: str | None = None,
         ttl: Duration = 15,
+        max_hold: Duration | None = None,
     ) -> Opening[Claim]:
         """Claims the work of a period. Raises BusyError if that work runs or is done."""
-        function = partial(self._blocking.once, name, every=every, period=period, ttl=ttl)
+        function = partial(
+            self._blocking.once, name, every=every, period=period, ttl=ttl, max_hold=max_hold
+        )
         return acquire(self._threads, Claim, function)
 
     def lease(

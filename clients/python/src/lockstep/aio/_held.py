@@ -10,6 +10,7 @@ from typing import Any, Generic, TypeVar
 from .. import _election, _grant, _ids, _lease, _once
 from .._encoding import Duration, seconds
 from .._errors import GrantLostError
+from .._intent import enclosing_grants
 from .._scope import calling_place
 from .._timer import Callback, GrantState
 from .._waiting_room import Waiter
@@ -142,6 +143,7 @@ def acquire(
             target = _grant.Target(wait.kind, tuple(dict.fromkeys(wait.names)))
             room = threads.leases.room
             waiter = Waiter(room, target.line(wait.priority), target.subject(), duration)
+            waiter.holding = enclosing_grants(room.pid)
             return kind(threads, await _acquire_in_turn(threads, function, waiter, place))
         return kind(threads, await threads.call(function, _abandon, place=place))
 

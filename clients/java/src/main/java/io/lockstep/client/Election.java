@@ -20,6 +20,12 @@ public interface Election {
   @CheckReturnValue
   Election ttl(Duration ttl);
 
+  /** As {@link LockBuilder#whileHolding}. */
+  @CheckReturnValue
+  default Election whileHolding(String leaseId, long token) {
+    throw Defaults.unsupported(this, "whileHolding");
+  }
+
   /** Sets the value that the candidate publishes when it is elected, such as its address. */
   @CheckReturnValue
   Election value(String value);

@@ -34,6 +34,35 @@ public interface LockBuilder {
   @CheckReturnValue
   LockBuilder ttl(Duration ttl);
 
+  /**
+   * Limits the time for which the work may hold the grant: 1 ms to 365 days. After it, the grant is
+   * in doubt for good. The client renews it until the work has stopped, and the cluster reports it
+   * as overdue meanwhile.
+   */
+  @CheckReturnValue
+  default LockBuilder maxHold(Duration time) {
+    throw Defaults.unsupported(this, "maxHold");
+  }
+
+  /**
+   * Lets the cluster end the wait if it is part of a deadlock. The call then throws a {@link
+   * LockstepException} with the code {@code deadlock}. Below level 6 the wait goes on.
+   */
+  @CheckReturnValue
+  default LockBuilder failOnDeadlock() {
+    throw Defaults.unsupported(this, "failOnDeadlock");
+  }
+
+  /**
+   * Names a grant that will not be released before this wait ends, so that the cluster can find
+   * deadlocks. The client itself names the grants of the enclosing {@link #run} and {@link
+   * #asLock}.
+   */
+  @CheckReturnValue
+  default LockBuilder whileHolding(String leaseId, long token) {
+    throw Defaults.unsupported(this, "whileHolding");
+  }
+
   /** Shares the lock with other shared holders. Several locks together cannot be shared. */
   @CheckReturnValue
   LockBuilder shared();

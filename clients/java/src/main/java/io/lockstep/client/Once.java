@@ -9,6 +9,12 @@ public interface Once {
   @CheckReturnValue
   Once ttl(Duration ttl);
 
+  /** As {@link LockBuilder#maxHold}. */
+  @CheckReturnValue
+  default Once maxHold(Duration time) {
+    throw Defaults.unsupported(this, "maxHold");
+  }
+
   /** Claims the period. The result is empty only if its work is running or done. */
   Optional<Claim> tryClaim();
 

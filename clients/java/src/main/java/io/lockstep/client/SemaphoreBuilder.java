@@ -10,6 +10,24 @@ public interface SemaphoreBuilder {
   @CheckReturnValue
   SemaphoreBuilder ttl(Duration ttl);
 
+  /** As {@link LockBuilder#maxHold}. */
+  @CheckReturnValue
+  default SemaphoreBuilder maxHold(Duration time) {
+    throw Defaults.unsupported(this, "maxHold");
+  }
+
+  /** As {@link LockBuilder#failOnDeadlock}. */
+  @CheckReturnValue
+  default SemaphoreBuilder failOnDeadlock() {
+    throw Defaults.unsupported(this, "failOnDeadlock");
+  }
+
+  /** As {@link LockBuilder#whileHolding}. */
+  @CheckReturnValue
+  default SemaphoreBuilder whileHolding(String leaseId, long token) {
+    throw Defaults.unsupported(this, "whileHolding");
+  }
+
   /** Sets the number of permits, by default 1. */
   @CheckReturnValue
   SemaphoreBuilder permits(int permits);

@@ -25,6 +25,12 @@ record Candidate(GrantClient grants, WatchClient watches, GrantRequest request)
   }
 
   @Override
+  public Election whileHolding(String leaseId, long token) {
+    return new Candidate(
+        grants, watches, request.withIntent(intent -> intent.whileHolding(leaseId, token)));
+  }
+
+  @Override
   public Election value(String value) {
     return new Candidate(grants, watches, request.with("value", value));
   }

@@ -98,6 +98,7 @@ final class GrantClient {
     Json body = response.json();
     GrantId id = request.granted(body);
     LeaseTimer timer = leases.startRenewing(id.lease(), id, Expiry.of(body, response.sentAt()));
+    timer.limitHold(request.intent().maxHold());
     return new Acquired(id, timer, null, id.kind() == Kind.SEMAPHORE);
   }
 

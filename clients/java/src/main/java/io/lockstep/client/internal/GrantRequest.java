@@ -6,24 +6,30 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** The immutable description of a wanted grant. The fields go into the body of the request. */
-record GrantRequest(Kind kind, List<String> names, Duration ttl, Map<String, Object> fields) {
+record GrantRequest(
+    Kind kind, List<String> names, Duration ttl, Map<String, Object> fields, CallerIntent intent) {
   static GrantRequest of(Kind kind, List<String> names) {
     if (names.contains("")) {
       throw new IllegalArgumentException("The name is empty. Give 1 to 1,024 bytes.");
     }
-    return new GrantRequest(kind, names, Duration.ofSeconds(15), Map.of());
+    return new GrantRequest(kind, names, Duration.ofSeconds(15), Map.of(), CallerIntent.NONE);
   }
 
   GrantRequest withTtl(Duration newTtl) {
-    return new GrantRequest(kind, names, newTtl, fields);
+    return new GrantRequest(kind, names, newTtl, fields, intent);
+  }
+
+  GrantRequest withIntent(UnaryOperator<CallerIntent> change) {
+    return new GrantRequest(kind, names, ttl, fields, change.apply(intent));
   }
 
   GrantRequest with(String field, Object value) {
     Map<String, Object> changed = new HashMap<>(fields);
     changed.put(field, value);
-    return new GrantRequest(kind, names, ttl, Map.copyOf(changed));
+    return new GrantRequest(kind, names, ttl, Map.copyOf(changed), intent);
   }
 
   boolean isShared() {
@@ -41,7 +47,7 @@ record GrantRequest(Kind kind, List<String> names, Duration ttl, Map<String, Obj
 
   /** Asks for the grant and a new lease, without waiting. */
   Request immediate() {
-    return post(Json.of(fields).put("ttl", ttl));
+    return intent.addToImmediate(post(Json.of(fields).put("ttl", ttl)));
   }
 
   /**
@@ -49,8 +55,8 @@ record GrantRequest(Kind kind, List<String> names, Duration ttl, Map<String, Obj
    * with the lease.
    */
   Request queued(String lease, Duration wait) {
-    return post(Json.of(fields).put("lease", lease).put("keep", true).put("wait", wait))
-        .waits(wait);
+    Json body = Json.of(fields).put("lease", lease).put("keep", true).put("wait", wait);
+    return intent.addToQueued(post(body).waits(wait));
   }
 
   GrantId granted(Json response) {

@@ -44,7 +44,8 @@ final class GuardedTask<T extends @Nullable Object> {
     GuardedTask<T> task = new GuardedTask<>();
     boolean interrupted;
     try {
-      Thread thread = Threads.daemon(threadName, () -> task.call(work));
+      Thread thread =
+          Threads.daemon(threadName, EnclosingGrants.inside(grant, () -> task.call(work)));
       grant.leases.work.begin(grant, thread);
       grant.leases.api.threads.start(thread);
       interrupted = task.supervise(thread, grant);

@@ -35,6 +35,8 @@ final class LeaseTimer {
   private volatile String lossReason = "";
   private State state = State.HELD;
   private long renewAt;
+  private @Nullable Long holdEnd;
+  private volatile boolean overdue;
   private boolean renewing;
   private @Nullable String renewalFailure;
   private volatile @Nullable Handle handle;
@@ -84,7 +86,17 @@ final class LeaseTimer {
   }
 
   String doubtReason() {
+    if (overdue) {
+      return "it has reached its maxHold";
+    }
     return stopping ? "the client was closed" : "its renewals fail";
+  }
+
+  /** After this time the grant stays in doubt, and the renewals go on. Null sets no limit. */
+  void limitHold(@Nullable Duration time) {
+    if (time != null) {
+      change(() -> holdEnd = clock.nanos() + time.toNanos());
+    }
   }
 
   LockstepException lostError() {
@@ -256,6 +268,11 @@ final class LeaseTimer {
   private void advance(long now) {
     if (isLive() && expiry.deadline() - now <= 0) {
       markLost("no renewal succeeded in time." + lastFailure());
+    } else if (isLive() && !overdue && holdEnd != null && now - holdEnd >= 0) {
+      overdue = true;
+      stopping = true;
+      markInDoubt();
+      log.warn(subject + " has reached its maxHold, so its work must stop.");
     } else if (state == State.HELD && expiry.isInDoubt(now)) {
       markInDoubt();
       log.warn(subject + " is in doubt: no renewal succeeded in time." + lastFailure());

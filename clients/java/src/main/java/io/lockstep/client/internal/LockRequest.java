@@ -19,6 +19,22 @@ record LockRequest(GrantClient grants, GrantRequest request) implements LockBuil
   }
 
   @Override
+  public LockBuilder maxHold(Duration time) {
+    return new LockRequest(grants, request.withIntent(intent -> intent.withMaxHold(time)));
+  }
+
+  @Override
+  public LockBuilder failOnDeadlock() {
+    return new LockRequest(grants, request.withIntent(CallerIntent::failingOnDeadlock));
+  }
+
+  @Override
+  public LockBuilder whileHolding(String leaseId, long token) {
+    return new LockRequest(
+        grants, request.withIntent(intent -> intent.whileHolding(leaseId, token)));
+  }
+
+  @Override
   public LockBuilder shared() {
     if (request.names().size() > 1) {
       throw new IllegalArgumentException("Several locks cannot be shared. Acquire each one alone.");

@@ -22,6 +22,11 @@ record OnceRequest(GrantClient grants, GrantRequest request, Supplier<String> pe
   }
 
   @Override
+  public Once maxHold(Duration time) {
+    return new OnceRequest(grants, request.withIntent(intent -> intent.withMaxHold(time)), periods);
+  }
+
+  @Override
   public Optional<Claim> tryClaim() {
     String period = periods.get();
     return grants

@@ -16,6 +16,22 @@ record SemaphoreRequest(GrantClient grants, GrantRequest request) implements Sem
   }
 
   @Override
+  public SemaphoreBuilder maxHold(Duration time) {
+    return new SemaphoreRequest(grants, request.withIntent(intent -> intent.withMaxHold(time)));
+  }
+
+  @Override
+  public SemaphoreBuilder failOnDeadlock() {
+    return new SemaphoreRequest(grants, request.withIntent(CallerIntent::failingOnDeadlock));
+  }
+
+  @Override
+  public SemaphoreBuilder whileHolding(String leaseId, long token) {
+    return new SemaphoreRequest(
+        grants, request.withIntent(intent -> intent.whileHolding(leaseId, token)));
+  }
+
+  @Override
   public SemaphoreBuilder permits(int permits) {
     return new SemaphoreRequest(grants, request.with("permits", permits));
   }

@@ -198,6 +198,7 @@ record ShardGroupRequest(
     Map<String, Object> fields = new HashMap<>(request.fields());
     fields.remove(field);
     return with(
-        new GrantRequest(request.kind(), request.names(), request.ttl(), Map.copyOf(fields)));
+        new GrantRequest(
+            request.kind(), request.names(), request.ttl(), Map.copyOf(fields), request.intent()));
   }
 }

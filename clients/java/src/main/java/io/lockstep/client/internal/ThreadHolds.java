@@ -61,12 +61,14 @@ final class ThreadHolds {
     }
     Hold hold = new Hold(grant, shared);
     hold.add(shared, 1);
+    EnclosingGrants.add(grant);
     for (String name : grant.names()) {
       own.put(name, hold);
     }
   }
 
   void remove(Hold hold) {
+    EnclosingGrants.remove(hold.grant);
     Map<String, Hold> own = holds.get();
     if (own != null) {
       hold.grant.names().forEach(own::remove);

@@ -39,7 +39,7 @@ final class Waiter {
   Waiter(GrantClient grants, GrantRequest request, LocalQueues.Turn turn, long end) {
     this.grants = grants;
     this.api = grants.api;
-    this.request = request;
+    this.request = request.withIntent(intent -> intent.whileHolding(EnclosingGrants.names()));
     this.turn = turn;
     this.end = end;
     this.start = api.settings().clock().nanos();
@@ -171,6 +171,7 @@ final class Waiter {
     try {
       LeaseTimer timer = grants.leases.startRenewing(id.lease(), id, present.timer.expiry());
       forget(present);
+      timer.limitHold(request.intent().maxHold());
       return new Acquired(id, timer, present.lease, guardWithLease);
     } finally {
       // After a failure a release may be on its way, which would end a second grant on this lease.

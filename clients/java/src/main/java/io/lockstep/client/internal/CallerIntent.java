@@ -1,0 +1,63 @@
+package io.lockstep.client.internal;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a request for a grant that travel in headers. Older nodes ignore them.
+ *
+ * @param holding LEASE:TOKEN for each grant that the caller keeps until its wait ends
+ */
+record CallerIntent(List<String> holding, boolean failsOnDeadlock, @Nullable Duration maxHold) {
+  static final CallerIntent NONE = new CallerIntent(List.of(), false, null);
+
+  private static final int HOLDING_MAX = 16;
+  private static final Duration HOLD_MAX = Duration.ofDays(365);
+
+  CallerIntent whileHolding(String lease, long token) {
+    if (!lease.matches("[0-9a-f]{17,31}") || token < 1) {
+      throw new IllegalArgumentException(
+          "The lease or the token is not valid. Give leaseId() and token() of a grant.");
+    }
+    return whileHolding(List.of(lease + ":" + token));
+  }
+
+  /** Of too many grants it keeps the latest. */
+  CallerIntent whileHolding(List<String> more) {
+    if (more.isEmpty()) {
+      return this;
+    }
+    List<String> all = Stream.concat(holding.stream(), more.stream()).toList();
+    return new CallerIntent(
+        all.subList(Math.max(0, all.size() - HOLDING_MAX), all.size()), failsOnDeadlock, maxHold);
+  }
+
+  CallerIntent failingOnDeadlock() {
+    return new CallerIntent(holding, true, maxHold);
+  }
+
+  CallerIntent withMaxHold(Duration time) {
+    if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(HOLD_MAX) > 0) {
+      throw new IllegalArgumentException("maxHold is " + time + ". Give 1 ms to 365 days.");
+    }
+    return new CallerIntent(holding, failsOnDeadlock, time);
+  }
+
+  Request addToImmediate(Request request) {
+    return maxHold == null
+        ? request
+        : request.header("Lockstep-Max-Hold", Request.duration(maxHold));
+  }
+
+  Request addToQueued(Request request) {
+    if (!holding.isEmpty()) {
+      request.header("Lockstep-Holding", String.join(",", holding));
+    }
+    if (failsOnDeadlock) {
+      request.header("Lockstep-On-Deadlock", "fail");
+    }
+    return addToImmediate(request);
+  }
+}
