@@ -1,6 +1,6 @@
 # Waits for the guard, and then becomes the user's command: start.bash START EXIT NUMBER COMMAND...
 # START and EXIT are the descriptors of two pipes of run.bash. NUMBER is 0 unless the command is for a shard.
-# The guard writes "TOKEN RUN NAME [VARIABLE=NUMBER...]" to START. NAME has escapes for printf.
+# The guard writes "TOKEN RUN NAME [VARIABLE=VALUE...]" to START. NAME has escapes for printf.
 # Keep this path and these arguments: after an upgrade, the workers of the earlier release still call this file.
 
 # shellcheck source=environment.bash
@@ -16,6 +16,6 @@ read -r lockstep_token lockstep_run lockstep_name lockstep_variables <&"$lockste
 exec {lockstep_pipe}<&-
 printf -v lockstep_name %b "$lockstep_name"
 [[ $1 != *=* ]] || set -- nice -n 0 -- "$@" # env would take this name for a variable
-# shellcheck disable=SC2086 # Each VARIABLE=NUMBER of lockstep_variables is an argument.
+# shellcheck disable=SC2086 # Each VARIABLE=VALUE of lockstep_variables is an argument.
 exec env "${lockstep_changes[@]}" "LOCKSTEP_LOCK_NAME=$lockstep_name" "LOCKSTEP_LOCK_TOKEN=$lockstep_token" \
   "LOCKSTEP_RUN=${LOCKSTEP_RUN:+$LOCKSTEP_RUN:}$lockstep_run" $lockstep_variables "$@"

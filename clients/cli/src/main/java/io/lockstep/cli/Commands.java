@@ -24,6 +24,7 @@ import io.lockstep.cli.data.DeleteCommand;
 import io.lockstep.cli.data.ElectionsCommand;
 import io.lockstep.cli.data.ExportCommand;
 import io.lockstep.cli.data.GetCommand;
+import io.lockstep.cli.data.GrantHistoryCommand;
 import io.lockstep.cli.data.HistoryCommand;
 import io.lockstep.cli.data.ImportCommand;
 import io.lockstep.cli.data.LeaseGrantCommand;
@@ -33,6 +34,7 @@ import io.lockstep.cli.data.LeaseRevokeCommand;
 import io.lockstep.cli.data.LeaseShowCommand;
 import io.lockstep.cli.data.ListCommand;
 import io.lockstep.cli.data.LocksCommand;
+import io.lockstep.cli.data.LocksTopCommand;
 import io.lockstep.cli.data.NextIdCommand;
 import io.lockstep.cli.data.PutCommand;
 import io.lockstep.cli.data.ReleaseCommand;
@@ -96,12 +98,16 @@ final class Commands {
           command("changes", ChangesCommand.class),
           command("locks", LocksCommand.class),
           command("locks show", ShowCommand.OfLock.class),
+          command("locks history", GrantHistoryCommand.OfLock.class),
+          command("locks top", LocksTopCommand.class),
           command("locks release", ReleaseCommand.OfLock.class),
           command("elections", ElectionsCommand.class),
           command("elections show", ShowCommand.OfElection.class),
+          command("elections history", GrantHistoryCommand.OfElection.class),
           command("elections release", ReleaseCommand.OfElection.class),
           command("semaphores", SemaphoresCommand.class),
           command("semaphores show", ShowCommand.OfSemaphore.class),
+          command("semaphores history", GrantHistoryCommand.OfSemaphore.class),
           command("semaphores release", ReleaseCommand.OfSemaphore.class),
           command("shards", ShardCommands.ListOrShow.class),
           command("shards show", ShardCommands.Show.class),

@@ -110,7 +110,13 @@ class ShardCommandsTest {
         "{'node':'n1','leader':'n1','term':1,'revision':1,'oldest_revision':1,"
             + "'state':{'keys':0,'leases':0,'locks_held':0,'used_bytes':0}}";
 
-    String said = node.run(0, "status", cluster, list(group("g", 1, "'overdue':1")));
+    String said =
+        node.run(
+            0,
+            "status",
+            cluster,
+            list(group("g", 1, "'overdue':1")),
+            "{'items':[],'complete':true}");
 
     assertHas("Warning: The group 'g' has 1 overdue shard.", said);
     assertFalse(said.contains("No warnings"), said);

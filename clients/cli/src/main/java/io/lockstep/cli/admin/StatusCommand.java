@@ -21,6 +21,8 @@ import picocli.CommandLine.Command;
       "Show the members, the leader and the problems of the cluster.",
       "If you may list the groups of shards, it also names up to ten with shards that are"
           + " unowned, overdue, failing, given back or long reserved.",
+      "Of the locks that you may read, it names deadlocks, overdue holders, and holders and leaders"
+          + " that keep failing.",
       "The first node that responds gives its view. The exit status is 69 if it knows no leader,"
           + " and 1 if the endpoints belong to more than one cluster."
     })
@@ -41,6 +43,7 @@ public final class StatusCommand extends AdminCommand {
     List<String> warnings = new ArrayList<>(ClusterWarnings.of(cluster));
     if (cluster.has("leader")) {
       warnings.addAll(new ShardWarnings(api(), settings().timeout()).read());
+      warnings.addAll(LockWarnings.read(api(), settings().timeout(), null, null));
     }
     if (output().isJson()) {
       output().json(cluster.put("warnings", warnings));

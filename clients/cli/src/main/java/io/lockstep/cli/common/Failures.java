@@ -70,7 +70,7 @@ public final class Failures {
   private static int status(LockstepException failure) {
     return switch (failure.code()) {
       case "unreachable", "bad-response" -> ExitStatus.UNREACHABLE;
-      case "no-resources" -> ExitStatus.BUSY;
+      case "no-resources", "deadlock" -> ExitStatus.BUSY;
       case "prefix-quota-exceeded", "user-quota-exceeded" -> ExitStatus.REFUSED;
       case "grant-lost", "grant-in-doubt", "stale-token" -> ExitStatus.LOST;
       default ->

@@ -1,6 +1,8 @@
 package io.lockstep.cli.data;
 
 import io.lockstep.cli.admin.AdminCommand;
+import io.lockstep.cli.admin.LockWarnings;
+import io.lockstep.cli.common.Color;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
@@ -20,17 +22,17 @@ public abstract class ShowCommand extends AdminCommand {
 
   @Mixin final StaleOption consistency = new StaleOption();
 
-  private final String path;
+  private final String kind;
 
-  ShowCommand(String path) {
-    this.path = path;
+  ShowCommand(String kind) {
+    this.kind = kind;
   }
 
   /** {@code locks show}. */
   @Command(description = "Show the holders, waiters and former holders of a lock.")
   public static final class OfLock extends ShowCommand {
     public OfLock() {
-      super("/v1/locks/");
+      super("lock");
     }
   }
 
@@ -38,7 +40,7 @@ public abstract class ShowCommand extends AdminCommand {
   @Command(description = "Show the leader, candidates and former leaders of an election.")
   public static final class OfElection extends ShowCommand {
     public OfElection() {
-      super("/v1/elections/");
+      super("election");
     }
   }
 
@@ -46,20 +48,22 @@ public abstract class ShowCommand extends AdminCommand {
   @Command(description = "Show the holders, waiters and former holders of a semaphore.")
   public static final class OfSemaphore extends ShowCommand {
     public OfSemaphore() {
-      super("/v1/semaphores/");
+      super("semaphore");
     }
   }
 
   @Override
   protected final int run() {
-    String target = path + ApiRequest.escape(name);
+    String target = "/v1/" + kind + "s/" + ApiRequest.escape(name);
     Json status = status(target);
     List<Json> history = get(consistency.addTo(target + "?history=true")).list("history");
+    List<String> warnings = LockWarnings.read(api(), settings().timeout(), kind, name);
     if (output().isJson()) {
-      output().json(status.put("history", history));
+      output().json(status.put("history", history).put("warnings", warnings));
       return ExitStatus.OK;
     }
     output().line("'" + name + "' " + summary(status) + ".");
+    warnings.forEach(warning -> output().line(Color.YELLOW, warning));
     printHolders(status);
     printWaiters(status);
     printHistory(history);

@@ -163,8 +163,8 @@ final class Guard implements AutoCloseable {
   }
 
   /** Lets the {@link #ONLY_COMMAND} begin, unless the grant is in doubt. */
-  void startCommand(String name, long token) {
-    startCommand(ONLY_COMMAND, launcher.startPipe(), name, token, "");
+  void startCommand(String name, long token, String variables) {
+    startCommand(ONLY_COMMAND, launcher.startPipe(), name, token, variables);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.lockstep.client.Grant;
 import io.lockstep.client.LockBuilder;
 import java.time.Duration;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code lockstep lock}. */
@@ -22,6 +23,11 @@ public final class LockCommand extends RunCommand<Grant> {
   @Option(names = "--shared", description = "Share the lock with other holders that give --shared.")
   boolean shared;
 
+  @Mixin final MaxHoldOption maxHold = new MaxHoldOption();
+
+  @Option(names = "--fail-on-deadlock", description = FAIL_ON_DEADLOCK)
+  boolean failOnDeadlock;
+
   @Override
   String subject() {
     return "the lock '" + name + "'";
@@ -30,6 +36,14 @@ public final class LockCommand extends RunCommand<Grant> {
   @Override
   Grant acquire() throws InterruptedException {
     LockBuilder lock = lockstep().lock(name).ttl(ttl);
-    return (shared ? lock.shared() : lock).acquire(wait);
+    lock = shared ? lock.shared() : lock;
+    lock = maxHold.addTo(lock, LockBuilder::maxHold);
+    lock = outerGrants().addTo(lock, LockBuilder::whileHolding);
+    return (failOnDeadlock ? lock.failOnDeadlock() : lock).acquire(wait);
+  }
+
+  @Override
+  Watchdog watchdog(Grant grant) {
+    return maxHold.start();
   }
 }

@@ -4,10 +4,12 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Failures;
 import io.lockstep.client.Claim;
 import io.lockstep.client.LockstepException;
+import io.lockstep.client.Once;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code lockstep once}. */
@@ -37,6 +39,8 @@ public final class OnceCommand extends RunCommand<Claim> {
       description = "The name of the period, such as a date, instead of --every.")
   @Nullable String period;
 
+  @Mixin final MaxHoldOption maxHold = new MaxHoldOption();
+
   @Override
   String subject() {
     return "the job '" + name + "'";
@@ -57,9 +61,11 @@ public final class OnceCommand extends RunCommand<Claim> {
 
   @Override
   Claim acquire() {
-    return every != null
-        ? lockstep().once(name, every).ttl(ttl).claim()
-        : lockstep().once(name, Objects.requireNonNull(period)).ttl(ttl).claim();
+    Once once =
+        every != null
+            ? lockstep().once(name, every)
+            : lockstep().once(name, Objects.requireNonNull(period));
+    return maxHold.addTo(once.ttl(ttl), Once::maxHold).claim();
   }
 
   @Override
@@ -73,5 +79,10 @@ public final class OnceCommand extends RunCommand<Claim> {
           "the command succeeded, but could not complete the period, so it may run again: "
               + cause.getMessage());
     }
+  }
+
+  @Override
+  Watchdog watchdog(Claim grant) {
+    return maxHold.start();
   }
 }

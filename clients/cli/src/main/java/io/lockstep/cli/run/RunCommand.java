@@ -20,6 +20,9 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
           + " otherwise that of the command. The command gets LOCKSTEP_LOCK_NAME and"
           + " LOCKSTEP_LOCK_TOKEN in its environment.";
 
+  static final String FAIL_ON_DEADLOCK =
+      "Exit with 75 if the wait is part of a deadlock, and print the cycle.";
+
   @Option(
       names = {"-E", "--conflict-exit-code"},
       paramLabel = "STATUS",
@@ -33,6 +36,13 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
 
   String remedyIfBusy() {
     return "try again later, or give a longer --wait";
+  }
+
+  /** Begins to watch the command, which is about to start. */
+  abstract Watchdog watchdog(G grant);
+
+  final OuterGrants outerGrants() {
+    return OuterGrants.of(invocation().environment());
   }
 
   /** Runs after a successful command, before the release. */
@@ -106,7 +116,10 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
 
   private int runAndRelease(Supervisor supervisor, G grant)
       throws IOException, InterruptedException {
-    int status = supervisor.run(name, grant, ttl);
+    int status;
+    try (Watchdog watchdog = watchdog(grant)) {
+      status = supervisor.run(name, grant, ttl, outerGrants().variableInside(grant), watchdog);
+    }
     String failure = supervisor.failure();
     if (failure == null && status == ExitStatus.OK && !supervisor.wasInterrupted()) {
       succeeded(grant);

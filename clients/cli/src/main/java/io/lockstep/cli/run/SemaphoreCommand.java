@@ -1,8 +1,10 @@
 package io.lockstep.cli.run;
 
 import io.lockstep.client.Grant;
+import io.lockstep.client.SemaphoreBuilder;
 import java.time.Duration;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code lockstep semaphore}. */
@@ -31,6 +33,11 @@ public final class SemaphoreCommand extends RunCommand<Grant> {
       description = "How long to wait for the permits (default 0s).")
   Duration wait = Duration.ZERO;
 
+  @Mixin final MaxHoldOption maxHold = new MaxHoldOption();
+
+  @Option(names = "--fail-on-deadlock", description = FAIL_ON_DEADLOCK)
+  boolean failOnDeadlock;
+
   @Override
   String subject() {
     return "the semaphore '" + name + "'";
@@ -38,6 +45,14 @@ public final class SemaphoreCommand extends RunCommand<Grant> {
 
   @Override
   Grant acquire() throws InterruptedException {
-    return lockstep().semaphore(name, limit).permits(permits).ttl(ttl).acquire(wait);
+    SemaphoreBuilder semaphore = lockstep().semaphore(name, limit).permits(permits).ttl(ttl);
+    semaphore = maxHold.addTo(semaphore, SemaphoreBuilder::maxHold);
+    semaphore = outerGrants().addTo(semaphore, SemaphoreBuilder::whileHolding);
+    return (failOnDeadlock ? semaphore.failOnDeadlock() : semaphore).acquire(wait);
+  }
+
+  @Override
+  Watchdog watchdog(Grant grant) {
+    return maxHold.start();
   }
 }

@@ -46,18 +46,20 @@ final class Supervisor {
    * Lets the command begin, and returns its exit status when all its processes have ended. The
    * status has no meaning after a {@link #failure}.
    */
-  int run(String name, Grant grant, Duration ttl) throws IOException, InterruptedException {
+  int run(String name, Grant grant, Duration ttl, String variable, Watchdog watchdog)
+      throws IOException, InterruptedException {
     guard.adoptCommand();
     grant.onRenewed(() -> events.add(new Event.Renewed()));
     grant.onLost(() -> events.add(new Event.Lost()));
     guard.setDeadline(grant::remaining, ttl);
-    guard.startCommand(name, grant.token());
+    guard.startCommand(name, grant.token(), variable);
     while (!empty || (exit == null && failure == null)) {
       Event event = events.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS);
       if (event != null) {
         handle(event);
       }
       checkProcesses(grant, ttl);
+      checkWatchdog(watchdog);
       guard.checkGraces(events::add);
     }
     int status = exit == null ? ExitStatus.LOST : exit.status();
@@ -75,6 +77,14 @@ final class Supervisor {
     if (renewed && !launcher.isStopped()) {
       renewed = false;
       guard.setDeadline(grant::remaining, ttl);
+    }
+  }
+
+  private void checkWatchdog(Watchdog watchdog) {
+    String reason = failure == null && !empty ? watchdog.check() : null;
+    if (reason != null) {
+      failure = "stopped the command and gave up " + subject + ", because " + reason;
+      terminateLeftovers();
     }
   }
 

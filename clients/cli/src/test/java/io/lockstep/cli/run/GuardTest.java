@@ -59,7 +59,7 @@ class GuardTest {
       guard.adoptCommand();
       guard.setDeadline(() -> Duration.ZERO, TTL);
       guard.setDeadline(() -> TTL, TTL);
-      guard.startCommand("name", 1);
+      guard.startCommand("name", 1, "");
       Processes.resume(guard.pid());
 
       assertEquals(new Event.Empty(Guard.ONLY_COMMAND), events.take());
@@ -77,7 +77,7 @@ class GuardTest {
       guard.listen(events::add);
       guard.adoptCommand();
       guard.setDeadline(() -> remaining, TTL);
-      guard.startCommand("name", 1);
+      guard.startCommand("name", 1, "");
       guard.drain(Guard.ONLY_COMMAND);
       Event event = events.take();
       return event instanceof Event.Waiting ? events.take() : event;

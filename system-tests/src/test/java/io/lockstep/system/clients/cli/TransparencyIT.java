@@ -29,7 +29,7 @@ class TransparencyIT {
       sub lines { open(my $in, "<", $_[0]) or die "$_[0]: $!"; return <$in> }
       print map { "argument " . unpack("H*", $_) . "\\n" } @ARGV;
       for (sort split /\\0/, join "", lines("/proc/self/environ")) {
-        print "variable ", s/\\n/ /gr, "\\n" unless /^LOCKSTEP_(LOCK_NAME|LOCK_TOKEN|RUN)=/;
+        print "variable ", s/\\n/ /gr, "\\n" unless /^LOCKSTEP_(HOLDING|LOCK_NAME|LOCK_TOKEN|RUN)=/;
       }
       for (0 .. 300) {
         my $file = readlink "/proc/self/fd/$_" or next;
