@@ -6,6 +6,7 @@ import io.lockstep.http.fixture.Browser;
 import io.lockstep.http.fixture.ConsolePage;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.Recurring;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.testing.Group;
@@ -14,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,45 @@ class ConsolePictureIT {
       }
       assertEquals(List.of(), browser.takeFaults());
     }
+  }
+
+  @Test
+  void timelineShowsWaitsHoldsAndTheirEnds() throws Exception {
+    try (LocalCluster cluster = LocalCluster.started(1, directory);
+        Browser browser = new Browser(directory)) {
+      TestNodeProcess node = cluster.leader();
+      Instant start = Instant.now();
+      contend(node);
+      ConsolePage page = new ConsolePage(browser);
+      browser.resize(WIDTH);
+      browser.preferColors("light");
+      page.open(node.uri("/") + "#/locks?prefix=jobs/&since=" + start + "&until=" + Instant.now());
+      page.awaitText(".timeline", "cron@db1", "cron@db2", "cron@db3", "report@app1");
+      assertEquals(1, page.count(".lane .expired"));
+      assertEquals(1, page.count(".lane .forced"));
+      if (WRITES) {
+        var picture = ImageIO.read(new ByteArrayInputStream(browser.screenshot()));
+        ImageIO.write(
+            picture.getSubimage(0, 0, WIDTH, 450), "png", Path.of("../docs/timeline.png").toFile());
+        browser.resize(390);
+        Files.write(Path.of("target/timeline-narrow.png"), browser.screenshot());
+      }
+      assertEquals(List.of(), browser.takeFaults());
+    }
+  }
+
+  /** The first holder dies, the second hangs, and a further client gives up twice. */
+  private static void contend(TestNodeProcess node) {
+    String path = "/v1/locks/jobs/backup";
+    send(node, "POST", path + ":acquire", "{\"ttl\":\"3s\",\"owner\":\"cron@db1\"}");
+    acquire(node, "jobs/backup", "cron@db2", ",\"wait\":\"25s\"");
+    String hasty = "{\"wait\":\"2s\",\"owner\":\"report@app1\"}";
+    acquire(node, "jobs/backup", "cron@db3", ",\"keep\":true");
+    assertEquals(
+        423, Http.send("POST", node.uri(path + ":acquire"), hasty, Program.BOUND).status());
+    send(node, "DELETE", path + "?force&reason=hung", "");
+    assertEquals(
+        423, Http.send("POST", node.uri(path + ":acquire"), hasty, Program.BOUND).status());
   }
 
   private static void createObjects(TestNodeProcess node) {
