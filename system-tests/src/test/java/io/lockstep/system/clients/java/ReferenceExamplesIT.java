@@ -87,8 +87,37 @@ public class ReferenceExamplesIT {
     assertEquals(0, status, errors.toString(StandardCharsets.UTF_8));
   }
 
-  private static void runExamples(LockstepNode node, Path folder) throws Exception {
-    Path source = Files.writeString(folder.resolve("Examples.java"), program());
+  @Test
+  void serviceRegistersAgainAfterItsLeaseIsLost(@TempDir Path folder) throws Exception {
+    Path page = Path.of(System.getProperty("lockstep.home"), "docs/how-to/register-services.md");
+    Matcher example = EXAMPLE.matcher(Files.readString(page));
+    assertTrue(example.find());
+    String loseLease =
+        """
+        Callable<String> awaitLease = () -> {
+          while (ls.kv().get("services/api/n1").isEmpty()) {}
+          return ls.kv().get("services/api/n1").orElseThrow().lease().orElseThrow();
+        };
+        String first = awaitLease.call();
+        var url = new java.net.URL(System.getenv("LOCKSTEP_ENDPOINTS") + "/v1/leases/" + first);
+        var revocation = (java.net.HttpURLConnection) url.openConnection();
+        revocation.setRequestMethod("DELETE");
+        revocation.getInputStream().close();
+        System.out.println("new lease: " + !first.equals(awaitLease.call()));
+        """;
+    String code =
+        example.group(1).replace("// Serve requests here.", loseLease)
+            + "System.out.println(ls.kv().list(\"services/\"));";
+
+    try (LockstepNode node = LockstepNode.start()) {
+      assertEquals(
+          List.of("new lease: true", "[]"), run(PROGRAM.replace("EXAMPLES", code), node, folder));
+    }
+  }
+
+  /** Returns the lines that the program prints. */
+  private static List<String> run(String code, LockstepNode node, Path folder) throws Exception {
+    Path source = Files.writeString(folder.resolve("Examples.java"), code);
     Path output = folder.resolve("output");
     Path errors = folder.resolve("errors");
     ProcessBuilder builder =
@@ -115,6 +144,10 @@ public class ReferenceExamplesIT {
     }
 
     assertEquals(0, program.exitValue(), Files.readString(errors));
+    return Files.readAllLines(output);
+  }
+
+  private static void runExamples(LockstepNode node, Path folder) throws Exception {
     List<String> ofReferencePage =
         List.of(
             ".+ and 0 waiters",
@@ -126,7 +159,7 @@ public class ReferenceExamplesIT {
             "leader (?!unknown).+",
             "[1-9]\\d+",
             "\\[.*]");
-    List<String> lines = Files.readAllLines(output);
+    List<String> lines = run(program(), node, folder);
     assertLinesMatch(
         ofReferencePage,
         lines.stream().skip(Math.max(0, lines.size() - ofReferencePage.size())).toList());
