@@ -29,10 +29,12 @@ theme:
     - {media: '(prefers-color-scheme: dark)', scheme: slate}
 
 extra_css: [manual.css]
+extra_javascript: [search.js]
 
 plugins:
   - search:
-      separator: '[\s\-,;:=/()\[\]"]+|\.(?!\d)'
+      # A single hyphen does not separate, so that If-Lock and grant-lost are one word each.
+      separator: '[\s,;:=/()\[\]"]+|--|\.(?!\d)'
 
 markdown_extensions:
   - sane_lists
