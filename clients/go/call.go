@@ -1,0 +1,197 @@
+package lockstep
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	answerAgeMin = time.Minute // The cluster keeps a stored answer for this long.
+	attemptMin   = 100 * time.Millisecond
+	retryPause   = 100 * time.Millisecond
+	loginRetries = 4
+	forever      = 100 * 365 * 24 * time.Hour
+)
+
+// A call is a request with all its attempts.
+type call struct {
+	Request
+	repeatable bool          // A second application does no harm, so it needs no key.
+	isUpkeep   bool          // It renews or releases.
+	isStream   bool          // The caller reads the body.
+	limit      time.Duration // replaces the timeouts of both the call and an attempt
+
+	content      []byte
+	key          string
+	route        route
+	maybeApplied bool
+	failures     map[route]error
+	lastRefusal  *Error
+}
+
+func (k *call) isWrite() bool { return k.Method != "GET" && k.Method != "HEAD" }
+
+func (k *call) outcome() Outcome {
+	if k.maybeApplied && k.isWrite() {
+		return Unknown
+	}
+	return NotApplied
+}
+
+func (c *Client) send(ctx context.Context, k *call) (response *Response, err error) {
+	if raw, ok := k.Body.([]byte); ok || k.Body == nil {
+		k.content = slices.Clone(raw) // net/http may still read it after a timeout.
+	} else if k.content, err = json.Marshal(k.Body); err != nil {
+		return nil, invalid("cannot encode the body: %v", err)
+	}
+	timeout := cmp.Or(k.limit, c.config.Timeout)
+	end := c.now() + timeout + k.Wait
+	if k.Wait == 0 {
+		lane := c.calls
+		if k.isUpkeep {
+			lane = c.upkeep
+		}
+		queued, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		if !lane.take(queued) {
+			return nil, k.giveUp(ctx)
+		}
+		defer lane.give()
+	}
+	if k.key = k.Header.Get("Idempotency-Key"); k.key == "" && k.isWrite() && !k.repeatable {
+		session := c.sessions.take()
+		k.key = session.key()
+		defer func() {
+			// Otherwise the clean-up may still need the stored answer.
+			if err == nil || !k.maybeApplied {
+				c.sessions.give(session)
+			}
+		}()
+	}
+	return c.retry(ctx, k, timeout, end)
+}
+
+func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Duration) (*Response, error) {
+	k.route, k.failures = c.routes.first(), map[route]error{}
+	end, cluster := timeoutEnd, c.cluster.current()
+	for moves, logins := 0, 0; ctx.Err() == nil; {
+		if k.key != "" && !k.maybeApplied {
+			end = min(timeoutEnd, c.now()+answerAgeMin+k.Wait)
+		}
+		// An attempt without time for its response would turn a refusal into an unknown outcome.
+		lastStart := end - min(timeout/10, time.Second)
+		if c.now() >= lastStart {
+			break
+		}
+		c.refreshCredentials(time.Second)
+		response, err := c.attempt(ctx, k, cmp.Or(k.limit, timeout/3), end-c.now())
+		if err == nil {
+			return response, nil
+		}
+		refusal, isRefusal := err.(*Error)
+		if isRefusal {
+			k.lastRefusal = refusal
+		} else if ctx.Err() != nil {
+			break
+		}
+		k.failures[k.route] = err
+		pause := func(d time.Duration) { sleep(ctx, min(d, lastStart-c.now())) }
+		switch {
+		case !isRefusal || refusal.isOfOneNode():
+			k.route = c.routes.failOver(k.route)
+			moves++
+			if count := c.routes.count(); moves%count == 0 {
+				if k.trustsNoNode() {
+					return nil, k.giveUp(ctx)
+				}
+				pause(jitter(min(time.Second, 25*time.Millisecond<<min(moves/count, 6))))
+			}
+		case refusal.Code == "rate-limited": // A change of nodes would evade the limit.
+			pause(refusal.retryAfter() + jitter(retryPause))
+		case refusal.Status == 401 && c.credentials.Renewable() && logins < loginRetries:
+			pause(time.Duration(logins) * 2 * retryPause) // The file may be half written.
+			logins++
+			c.refreshCredentials(0)
+		default:
+			return nil, k.refused(refusal, cluster == "" || cluster == c.cluster.current())
+		}
+	}
+	return nil, k.giveUp(ctx)
+}
+
+func (c *Client) refreshCredentials(maxAge time.Duration) {
+	changed, err := c.credentials.Refresh(c.now(), maxAge)
+	if err != nil {
+		c.warn("the client keeps its last credentials", "error", err)
+	}
+	if changed {
+		c.routes.discardIdle()
+	}
+}
+
+// refused gives a refusal the outcome of the whole call.
+func (k *call) refused(refusal *Error, sameCluster bool) error {
+	// A retry with a key gets these statuses only as the stored answer to the first attempt.
+	if k.key != "" && sameCluster && slices.Contains([]int{404, 409, 410, 412, 423}, refusal.Status) {
+		k.maybeApplied = false
+	} else if refusal.Outcome != Applied {
+		refusal.Outcome = k.outcome()
+	}
+	return refusal
+}
+
+func (k *call) trustsNoNode() bool {
+	for _, err := range k.failures {
+		if !errors.As(err, new(*tls.CertificateVerificationError)) {
+			return false
+		}
+	}
+	return len(k.failures) > 0
+}
+
+func (k *call) giveUp(ctx context.Context) error {
+	if ctx.Err() != nil {
+		return stopped(ctx, k.outcome())
+	}
+	e := &Error{Code: "unreachable", Outcome: k.outcome(), cause: ErrUnavailable}
+	var tried []string
+	for route, err := range k.failures {
+		tried = append(tried, fmt.Sprintf("%v (%v)", route, err))
+		if errors.Is(err, errForeign) {
+			e.Code = "bad-response"
+		}
+	}
+	slices.Sort(tried)
+	remedy := "check the endpoints, and that the nodes run"
+	if last := k.lastRefusal; last != nil {
+		e.Code, e.Status, e.Problem, remedy = last.Code, last.Status, last.Problem, "try again later"
+	} else if k.trustsNoNode() { // That is a wrong setting, and no outage.
+		e.cause, remedy = nil, "give the cluster's ca.crt, and use a host name of the node's certificate"
+	}
+	e.Message = fmt.Sprintf("no node could serve the call: %s: %s",
+		cmp.Or(strings.Join(tried, ", "), "it timed out behind other calls"), remedy)
+	return e
+}
+
+func (e *Error) isOfOneNode() bool {
+	return slices.Contains([]int{408, 502, 503, 504}, e.Status) ||
+		e.Code == "answers-full" || e.Code == "too-many-connections"
+}
+
+func (e *Error) retryAfter() time.Duration {
+	var problem struct {
+		Millis time.Duration `json:"retry_after_ms"`
+	}
+	_ = json.Unmarshal(e.Problem, &problem) // The field is only a hint.
+	return problem.Millis * time.Millisecond
+}
+
+func jitter(limit time.Duration) time.Duration { return limit/2 + rand.N(limit/2) }

@@ -1,0 +1,102 @@
+package lockstep
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+// If net/http repeated the request, the client would see only the refusal.
+func TestRefusalAfterABrokenConnectionLeavesTheOutcomeUnknown(t *testing.T) {
+	for _, body := range []string{"", "value"} {
+		var requests atomic.Int32
+		c := onMock(t, func(w http.ResponseWriter, r *http.Request) {
+			switch requests.Add(1) {
+			case 1:
+				fmt.Fprint(w, "{}")
+			case 2:
+				panic(http.ErrAbortHandler)
+			default:
+				http.Error(w, `{"code":"forbidden","outcome":"not_applied"}`, 403)
+			}
+		})
+		must(c.Put(t.Context(), "key", nil))
+		e := details(errorOf(c.Put(t.Context(), "key", []byte(body))))
+		wantEqual(t, e.Code, "forbidden")
+		wantEqual(t, e.Outcome, Unknown)
+	}
+}
+
+func TestResponseOfAReplacedClusterIsIgnored(t *testing.T) {
+	old, successor := strings.Repeat("a", 32), strings.Repeat("b", 16)+strings.Repeat("a", 16)
+	var requests atomic.Int32
+	c := onMock(t, func(w http.ResponseWriter, r *http.Request) {
+		n := requests.Add(1)
+		w.Header().Set("Lockstep-Cluster", []string{old, successor}[n%2])
+		fmt.Fprintf(w, `{"revision":%d}`, n)
+	})
+	wantEqual(t, must(c.Put(t.Context(), "key", nil)), 1)
+	wantEqual(t, must(c.Put(t.Context(), "key", nil)), 3)
+}
+
+func TestUntrustedCertificateEndsAnEndlessWait(t *testing.T) {
+	server := httptest.NewTLSServer(http.NotFoundHandler())
+	defer server.Close()
+	err := clientOf(t, server.URL).WithLock(t.Context(), "name", noWork)
+	wantEqual(t, strings.Contains(err.Error(), "ca.crt"), true)
+}
+
+func TestEndedContextOrClosedClientSendsNothing(t *testing.T) {
+	c := onMock(t, func(http.ResponseWriter, *http.Request) { t.Error("a request has arrived") })
+	ctx, cancel := context.WithTimeout(t.Context(), -time.Second)
+	defer cancel()
+	wantError(t, c.WithLock(ctx, "name", noWork), context.DeadlineExceeded)
+	c.Close()
+	wantError(t, c.WithLock(t.Context(), "name", noWork), ErrClosed)
+}
+
+func TestMisuseSendsNothing(t *testing.T) {
+	c := onMock(t, func(http.ResponseWriter, *http.Request) { t.Error("a request has arrived") })
+	for _, err := range []error{
+		errorOf(c.Put(t.Context(), "key", nil, IfHeld(nil))),
+		errorOf(c.Do(t.Context(), Request{Path: "/v1/kv/a#b"})),
+		c.WithLock(t.Context(), "name", nil),
+		c.WithLock(t.Context(), "", noWork),
+	} {
+		wantEqual(t, details(err).Code, "invalid-argument")
+	}
+}
+
+func TestDoReachesRoutesWithoutKeysOrJSON(t *testing.T) {
+	c, ctx, name := onNode(t)
+	must(c.Put(ctx, name, []byte("plain")))
+	wantEqual(t, string(must(c.Do(ctx, Request{Path: "/v1/kv/" + name + "?raw"})).Body), "plain")
+	limits := Request{Method: "post", Path: "/v1/cluster/limits", Body: fields{"stored_answers_max": 200_000}}
+	wantEqual(t, must(c.Do(ctx, limits)).Status, 200)
+}
+
+func TestNestedWaitNamesItsGrantAndEndsAtADeadlock(t *testing.T) {
+	c := onMock(t, func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.Header.Get("Lockstep-On-Deadlock") == "fail":
+			http.Error(w, fmt.Sprintf(`{"code":"deadlock","detail":%q}`, r.Header.Get("Lockstep-Holding")), 409)
+		case strings.Contains(r.URL.Path, "inner"):
+			http.Error(w, `{"code":"lock-held"}`, 423)
+		default:
+			fmt.Fprint(w, `{"lease":"l","token":7,"expires_in_ms":900000,"renew_after_ms":300000}`)
+		}
+	})
+	wantError(t, c.WithLock(t.Context(), "outer", func(held context.Context, _ *Grant) error {
+		for ctx, want := range map[context.Context]string{held: "l:7", t.Context(): ""} {
+			err := c.WithLock(ctx, "inner", noWork, FailOnDeadlock())
+			wantError(t, err, ErrDeadlock)
+			wantEqual(t, details(err).Message, want)
+		}
+		return nil
+	}), nil)
+}

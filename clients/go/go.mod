@@ -1,0 +1,3 @@
+module lockstep.invalid/lockstep/clients/go
+
+go 1.25

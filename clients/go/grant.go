@@ -1,0 +1,85 @@
+package lockstep
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+)
+
+// A Grant is a lock, permit or leadership. It is valid only until its function returns.
+type Grant struct {
+	of       *acquisition
+	lease    string
+	token    int64
+	keeper   *keeper
+	outer    *Grant
+	released atomic.Bool
+}
+
+// Token returns the fencing token, which is greater than that of each earlier grant of the name.
+func (g *Grant) Token() int64 { return g.token }
+
+// Lease returns the id of the grant's lease, which ends with the release.
+func (g *Grant) Lease() string { return g.lease }
+
+// Check reads the clock, and returns an error that matches [ErrInDoubt] or
+// [ErrLost] unless the program can rely on the grant. It sends no request.
+func (g *Grant) Check() error {
+	if g.released.Load() {
+		return lostError(g.of.subject(), "its function has returned")
+	}
+	return g.keeper.check()
+}
+
+// Remaining returns the time for which the grant lasts without a further renewal.
+func (g *Grant) Remaining() time.Duration {
+	if g.released.Load() || g.keeper.lost.Err() != nil {
+		return 0
+	}
+	return max(0, g.keeper.times().deadline-g.of.client.now())
+}
+
+// Lost returns a channel that is closed if the grant is lost while its function
+// runs. Another client may then hold it, so even a graceful stop must end.
+func (g *Grant) Lost() <-chan struct{} { return g.keeper.lost.Done() }
+
+// guard returns the value for If-Lock. An older node would ignore If-Leader, but it refuses a kind.
+func (g *Grant) guard() string {
+	text := fmt.Sprintf("%s;token=%d", Escape(g.of.name), g.token)
+	if g.of.kind == semaphoreKind || g.of.fields["mode"] == "shared" {
+		text += ";lease=" + g.lease // Other holders can have the same token.
+	}
+	if g.of.kind != lockKind {
+		text += ";kind=" + g.of.kind.name
+	}
+	return text
+}
+
+func (g *Grant) release() error {
+	state := g.Check()
+	g.released.Store(true)
+	g.keeper.stop()
+	a := g.of
+	if errors.Is(state, ErrLost) {
+		a.abandon(g.lease) // The cluster may count it as held for a little longer.
+		return state
+	}
+	_, err := a.client.send(context.Background(), &call{Request: a.release(g.lease), repeatable: true, isUpkeep: true})
+	if err != nil || a.queued {
+		a.abandon(g.lease)
+	}
+	switch e := details(err); {
+	case err == nil:
+		return nil
+	case !e.Is(ErrLost):
+		e.Outcome = Unknown
+		e.Message = fmt.Sprintf("the function has run, but the release of %s has failed: %s", a.subject(), e.Message)
+		return e
+	case e.Outcome == Unknown && e.Code != "grant-lost":
+		return nil // An attempt without a response has released it.
+	default:
+		return lostError(a.subject(), e.Message)
+	}
+}

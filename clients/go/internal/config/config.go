@@ -1,0 +1,102 @@
+// Package config validates the settings of a client, and follows its files.
+package config
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/url"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"lockstep.invalid/lockstep/clients/go/internal/clock"
+)
+
+// Config has the settings of a client. Only tests replace Now and LookUp.
+type Config struct {
+	Endpoints    string
+	Certificates string
+	Token        string
+	TokenFile    string
+	Owner        string
+	Timeout      time.Duration
+	Logger       *slog.Logger
+	Now          clock.Clock
+	LookUp       func(ctx context.Context, host string) ([]string, error)
+}
+
+// FromEnvironment returns the settings that apply without options.
+func FromEnvironment() Config {
+	variable := func(name string) string { return trim(os.Getenv(name)) }
+	host, _ := os.Hostname() // The owner is only a label.
+	return Config{
+		Endpoints:    cmp.Or(variable("LOCKSTEP_ENDPOINTS"), "127.0.0.1:8400,127.0.0.1:8401,127.0.0.1:8402"),
+		Certificates: variable("LOCKSTEP_CERTS"),
+		Token:        variable("LOCKSTEP_AUTH_TOKEN"),
+		TokenFile:    variable("LOCKSTEP_AUTH_TOKEN_FILE"),
+		Owner:        fmt.Sprintf("%d@%s", os.Getpid(), host),
+		Timeout:      10 * time.Second,
+		Logger:       slog.Default(),
+		Now:          clock.System(),
+		LookUp:       net.DefaultResolver.LookupHost,
+	}
+}
+
+// Validate checks the settings, and returns the URLs of the endpoints.
+func (c Config) Validate() ([]*url.URL, error) {
+	if c.Timeout < 100*time.Millisecond || c.Timeout > 24*time.Hour {
+		return nil, fmt.Errorf("the timeout is %v: give 100ms to 24h", c.Timeout)
+	}
+	if len(c.Owner) > 256 {
+		return nil, errors.New("the owner is too long: give at most 256 bytes")
+	}
+	var urls []*url.URL
+	for text := range strings.SplitSeq(c.Endpoints, ",") {
+		if text = trim(text); text == "" {
+			continue
+		}
+		u, err := c.parseEndpoint(text)
+		if err != nil {
+			return nil, fmt.Errorf("WithEndpoints or LOCKSTEP_ENDPOINTS: %w", err)
+		}
+		urls = append(urls, u)
+	}
+	if urls == nil {
+		return nil, errors.New("WithEndpoints or LOCKSTEP_ENDPOINTS is empty: give at least one URL")
+	}
+	return urls, nil
+}
+
+func (c Config) parseEndpoint(text string) (*url.URL, error) {
+	invalid := fmt.Errorf("the URL %q is invalid: write http[s]://HOST:PORT", text)
+	switch {
+	case strings.Contains(text, "@"):
+		return nil, errors.New("a URL has a user or password: remove it, and use a token")
+	case strings.Contains(text, "://"):
+	case c.Certificates == "":
+		text = "http://" + text
+	default:
+		text = "https://" + text
+	}
+	u, err := url.Parse(strings.TrimSuffix(text, "/"))
+	if err != nil || u.Hostname() == "" || u.Path+u.RawQuery+u.Fragment != "" {
+		return nil, invalid
+	}
+	port, known := map[string]string{"http": "80", "https": "443"}[u.Scheme]
+	port = cmp.Or(u.Port(), port)
+	if number, err := strconv.ParseUint(port, 10, 16); !known || err != nil || number == 0 {
+		return nil, invalid
+	}
+	u.Host = net.JoinHostPort(u.Hostname(), port)
+	return u, nil
+}
+
+// trim removes what editors add to a setting: blanks, line ends and a byte-order mark.
+func trim(text string) string {
+	return strings.TrimSpace(strings.ReplaceAll(text, "\ufeff", ""))
+}

@@ -1,0 +1,171 @@
+package lockstep
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"sync"
+	"time"
+
+	"lockstep.invalid/lockstep/clients/go/internal/config"
+)
+
+const addressAgeMax = 10 * time.Second
+
+type endpoint struct {
+	url       *url.URL
+	transport *http.Transport
+	next      *endpoint
+
+	// routes.mu guards these.
+	addresses  []string
+	lookedUpAt time.Duration
+	lookUp     chan struct{} // is closed when the running look-up ends
+}
+
+// A route is an endpoint with one of its addresses, or with none before the look-up.
+type route struct {
+	*endpoint
+	address string
+}
+
+func (r route) String() string {
+	if r.address == "" || r.address == r.url.Hostname() {
+		return r.url.String()
+	}
+	return r.url.String() + " at " + r.address
+}
+
+// known replaces a missing or outdated address. It needs routes.mu.
+func (r route) known() route {
+	if len(r.addresses) > 0 && !slices.Contains(r.addresses, r.address) {
+		r.address = r.addresses[0]
+	}
+	return r
+}
+
+// routes is the ring of all addresses. Calls stay with one until it fails.
+type routes struct {
+	config    config.Config
+	endpoints []*endpoint
+	mu        sync.Mutex
+	current   route
+}
+
+func newRoutes(urls []*url.URL, settings config.Config, credentials *config.Credentials) *routes {
+	r := &routes{config: settings}
+	dialer := &net.Dialer{Timeout: settings.Timeout}
+	for _, u := range urls {
+		// With its own dialers, a Transport uses HTTP/1.1, so a dead connection costs only one request.
+		e := &endpoint{url: u, transport: &http.Transport{
+			DialContext: dialer.DialContext,
+			DialTLSContext: func(ctx context.Context, network, address string) (net.Conn, error) {
+				secure := tls.Dialer{NetDialer: dialer, Config: credentials.TLS()}
+				secure.Config.ServerName = u.Hostname()
+				return secure.DialContext(ctx, network, address)
+			},
+			DisableCompression:  true,
+			MaxIdleConnsPerHost: callsMax,
+			IdleConnTimeout:     30 * time.Second,
+		}}
+		if net.ParseIP(u.Hostname()) != nil {
+			e.addresses, e.lookedUpAt = []string{u.Hostname()}, forever
+		}
+		r.endpoints = append(r.endpoints, e)
+	}
+	for i, e := range r.endpoints {
+		e.next = r.endpoints[(i+1)%len(urls)]
+	}
+	r.current.endpoint = r.endpoints[0]
+	return r
+}
+
+func (r *routes) first() route {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.current
+}
+
+func (r *routes) count() (n int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range r.endpoints {
+		n += max(1, len(e.addresses))
+	}
+	return n
+}
+
+// resolve gives the route an address. It waits for a look-up only if it has never had one.
+func (r *routes) resolve(ctx context.Context, to route) (route, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	// A failover needs the other names, and DNS may be down by then.
+	for _, e := range r.endpoints {
+		r.refresh(e, addressAgeMax)
+	}
+	if to.addresses == nil {
+		r.refresh(to.endpoint, 0)
+		done := to.lookUp
+		r.mu.Unlock()
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+		r.mu.Lock()
+	}
+	if to.addresses == nil {
+		return to, errors.New("the look-up gave no address")
+	}
+	return to.known(), nil
+}
+
+// failOver returns the next route. All calls move to it, unless they have already left this one.
+func (r *routes) failOver(failed route) route {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.refresh(failed.endpoint, time.Second)
+	next := route{endpoint: failed.next}
+	if i := slices.Index(failed.addresses, failed.address) + 1; i > 0 && i < len(failed.addresses) {
+		next = route{failed.endpoint, failed.addresses[i]}
+	}
+	if r.current.known() == failed.known() {
+		r.current = next
+	}
+	return next
+}
+
+// refresh starts a look-up if the last one is too old. It needs r.mu.
+func (r *routes) refresh(e *endpoint, maxAge time.Duration) {
+	if e.lookUp != nil || e.lookedUpAt != 0 && r.config.Now()-e.lookedUpAt < maxAge {
+		return
+	}
+	e.lookUp = make(chan struct{})
+	go func() {
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		defer cancel()
+		found, err := r.config.LookUp(ctx, e.url.Hostname())
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if err == nil && len(found) > 0 {
+			// DNS may rotate its answers. The ring keeps its order, so that a round reaches them all.
+			e.addresses = slices.DeleteFunc(e.addresses, func(a string) bool { return !slices.Contains(found, a) })
+			for _, address := range found {
+				if !slices.Contains(e.addresses, address) {
+					e.addresses = append(e.addresses, address)
+				}
+			}
+		}
+		close(e.lookUp)
+		e.lookUp, e.lookedUpAt = nil, r.config.Now()
+	}()
+}
+
+func (r *routes) discardIdle() {
+	for _, e := range r.endpoints {
+		e.transport.CloseIdleConnections()
+	}
+}
