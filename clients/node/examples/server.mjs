@@ -1,0 +1,28 @@
+// Serves HTTP only while it holds a lock, and keeps the lock until its last request has ended.
+/* global AbortController, console, process */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { buffer } from "node:stream/consumers";
+import { Lockstep } from "lockstep-client";
+
+const client = new Lockstep();
+const stop = new AbortController();
+for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => stop.abort());
+
+await client.withLock("server", { ttlMs: 10_000, signal: stop.signal }, async (grant) => {
+  const server = createServer(async (request, response) => {
+    try {
+      await client.kv.put("server/last", await buffer(request), { ifHeld: grant });
+      response.end();
+    } catch (error) {
+      response.writeHead(503).end(error.message);
+    }
+  });
+  grant.lost.addEventListener("abort", () => server.closeAllConnections());
+  await once(server.listen(process.env.PORT ?? 0, "127.0.0.1"), "listening");
+  console.log(`listening on 127.0.0.1:${server.address().port}`);
+
+  if (!grant.signal.aborted) await once(grant.signal, "abort"); // a signal, or doubt
+  console.log("stopping");
+  await once(server.close(), "close");
+});

@@ -1,0 +1,181 @@
+import * as http from "node:http";
+import * as https from "node:https";
+import type { TLSSocket } from "node:tls";
+import { duration } from "./encoding.js";
+import { LockstepError, messageOf, type Outcome } from "./errors.js";
+import { parseFields, parseJson } from "./json.js";
+import { nameOf, type Route } from "./routes.js";
+import { onAbort, type Waiting } from "./signals.js";
+import type { Transport } from "./transport.js";
+import type { ApiResponse } from "./types.js";
+
+const USER_AGENT = "lockstep-node/0.6.0";
+const PROBLEM_BYTES_MAX = 1 << 20;
+/** The client gives up a little later than the node, so that the node's reason arrives. */
+const GRACE_MS = 100;
+
+export class ForeignResponse extends Error {}
+export class Untrusted extends Error {}
+
+/** A request as each of its attempts sends it. */
+export interface Message extends Waiting {
+  method: string;
+  target: string;
+  headers: Record<string, string>;
+  content: Uint8Array | undefined;
+  waitMs: number;
+  /** The caller reads the body of a success. */
+  stream?: boolean;
+}
+
+export interface Answer extends ApiResponse {
+  sentAt: number;
+  route: Route;
+  raw: http.IncomingMessage;
+}
+
+/** Sends a request once. One deadline covers the look-up, the connection, TLS and the response. */
+export class Attempt {
+  /** Is set once the request may have reached a node. */
+  sentAt: number | undefined;
+  readonly #end: number;
+  readonly #connectEnd: number;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(
+    private readonly transport: Transport,
+    private readonly message: Message,
+    public route: Route,
+    private readonly limitMs: number,
+    callEnd: number,
+  ) {
+    const start = transport.now() + GRACE_MS;
+    this.#end = Math.min(start + limitMs + message.waitMs, callEnd);
+    // Addresses that accept no connection must leave time for the last one.
+    const share = transport.settings.timeoutMs / transport.routes.count;
+    this.#connectEnd = Math.min(start + Math.min(limitMs, share), callEnd);
+  }
+
+  /** Throws a LockstepError if a node has refused the request, and otherwise another error. */
+  async run(): Promise<Answer> {
+    const { transport, message } = this;
+    const route = await transport.routes.resolve(
+      this.route,
+      this.#connectEnd - transport.now(),
+      message,
+    );
+    this.route = route;
+    const [raw, body] = await this.#exchange();
+    const { headers, statusCode: status = 0 } = raw;
+    if (!transport.cluster.accept(headers)) {
+      raw.destroy();
+      throw new Error("a restore or a recovery has replaced its cluster");
+    }
+    if (!isSuccess(raw)) throw readRefusal(status, headers, body.toString());
+    const json = () => parseJson(body.toString());
+    return { status, headers, body, json, raw, route, sentAt: this.sentAt ?? -Infinity };
+  }
+
+  async #exchange(): Promise<[http.IncomingMessage, Buffer]> {
+    const { signal, stream } = this.message;
+    const request = this.#open();
+    const response = new Promise<http.IncomingMessage>((resolve, reject) => {
+      request.on("response", resolve).on("error", reject);
+    });
+    const unlink = onAbort(signal, () => request.destroy(new Error("cancelled")));
+    this.#limit(request, this.#connectEnd);
+    try {
+      const raw = await response;
+      return [raw, stream && isSuccess(raw) ? Buffer.alloc(0) : await readBody(raw)];
+    } catch (error) {
+      if (!signal?.aborted) this.transport.discardIdle(); // A balancer may have forgotten them all.
+      throw (request.socket as TLSSocket | null)?.authorizationError
+        ? new Untrusted(messageOf(error))
+        : error;
+    } finally {
+      clearTimeout(this.#timer);
+      unlink();
+    }
+  }
+
+  #open(): http.ClientRequest {
+    const { transport, message, route } = this;
+    const { token, tls } = transport.settings.credentials;
+    const { protocol, host, port } = route.endpoint.url;
+    const secure = protocol === "https:";
+    const options = {
+      method: message.method,
+      host: route.address,
+      port,
+      path: message.target, // `URL` and `fetch` would turn the key "a/../b" into "b".
+      headers: {
+        ...message.headers,
+        host,
+        "user-agent": USER_AGENT,
+        "request-timeout": duration(this.limitMs),
+        ...(token && { authorization: `Bearer ${token}` }),
+        ...(transport.closed.aborted && { connection: "close" }),
+      },
+    };
+    const request = secure
+      ? https.request({
+          ...options,
+          ...tls,
+          agent: transport.https,
+          servername: nameOf(route) ?? "",
+        })
+      : http.request({ ...options, agent: transport.http });
+    return request.on("socket", (socket) => {
+      if (message.background) socket.unref();
+      if (socket.connecting)
+        socket.once(secure ? "secureConnect" : "connect", () => this.#send(request));
+      else this.#send(request);
+    });
+  }
+
+  #send(request: http.ClientRequest): void {
+    const now = this.transport.now();
+    // After a blocked event loop, the connection can come before the overdue timer.
+    if (now >= this.#end) request.destroy(new Error("timed out"));
+    if (request.destroyed) return;
+    this.sentAt = now;
+    this.#limit(request, this.#end);
+    request.end(this.message.content);
+  }
+
+  #limit(request: http.ClientRequest, end: number): void {
+    clearTimeout(this.#timer);
+    const left = Math.max(0, end - this.transport.now());
+    this.#timer = setTimeout(() => request.destroy(new Error("timed out")), left).unref();
+  }
+}
+
+function isSuccess({ statusCode = 0, headers }: http.IncomingMessage): boolean {
+  return statusCode < 400 && "lockstep-node" in headers;
+}
+
+async function readBody(raw: http.IncomingMessage): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let room = isSuccess(raw) ? Infinity : PROBLEM_BYTES_MAX;
+  for await (const chunk of raw as AsyncIterable<Buffer>) {
+    chunks.push(chunk);
+    if ((room -= chunk.length) < 0) break;
+  }
+  return Buffer.concat(chunks);
+}
+
+function readRefusal(status: number, headers: http.IncomingHttpHeaders, body: string): Error {
+  const problem = parseFields(body);
+  const { code, outcome } = problem;
+  if (status < 400 || typeof code !== "string" || !(outcome ?? headers["lockstep-node"])) {
+    return new ForeignResponse(`status ${status}, not from Lockstep`);
+  }
+  // The client manages the keys, so this advice means nothing to its user.
+  const advice = "; a new attempt needs a new Idempotency-Key";
+  const message = String(problem.detail ?? problem.title).replace(advice, "");
+  return new LockstepError(code, message, {
+    outcome: (outcome ?? "unknown") as Outcome,
+    status,
+    problem,
+  });
+}

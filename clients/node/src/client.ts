@@ -1,0 +1,156 @@
+import { isDeepStrictEqual } from "node:util";
+import { checkOptions, checkRange, checkTtl } from "./arguments.js";
+import { send } from "./call.js";
+import { escapeName, keyPath, readLeader, toBytes, type Item } from "./encoding.js";
+import { ignoring } from "./errors.js";
+import { hold } from "./hold.js";
+import { keysOf } from "./keys.js";
+import { KeptKey } from "./registration.js";
+import { readSettings } from "./settings.js";
+import { Stream } from "./stream.js";
+import { Target } from "./target.js";
+import { Transport } from "./transport.js";
+import type * as api from "./types.js";
+
+const GRANT_OPTIONS = ["waitMs", "ttlMs", "signal", "failOnDeadlock"] as const;
+/** A stored answer would not renew, and /v1/cluster stores none. */
+const KEYLESS = /^\w+ \/v1\/(cluster\b|touch\/)|^POST [^?]*(:renew($|\?)|\?(.*&)?verb=renew)/;
+
+type WithWork<Options, T> = [work: api.Work<T>] | [options: Options, work: api.Work<T>];
+
+/** The client of one cluster. It connects with its first call. */
+export class Lockstep {
+  readonly kv: api.Keys;
+  readonly #transport: Transport;
+  readonly #registrations = new Set<api.Registration>();
+
+  constructor(options: api.ClientOptions = {}) {
+    this.#transport = new Transport(readSettings(options));
+    this.kv = keysOf(this.#transport);
+  }
+
+  /**
+   * Waits for a lock, calls `work` once, and returns its result. A lock is not re-entrant.
+   *
+   * The work must stop when `grant.signal` aborts. The client renews the lock until the work has
+   * settled, and then releases it. After a loss the call rejects, even if the work has succeeded.
+   */
+  withLock<T>(name: string, work: api.Work<T>): Promise<T>;
+  withLock<T>(name: string, options: api.LockOptions, work: api.Work<T>): Promise<T>;
+  async withLock<T>(name: string, ...rest: WithWork<api.LockOptions, T>): Promise<T> {
+    const [options = {}, work] = rest.length === 1 ? [undefined, ...rest] : rest;
+    checkOptions(options, ["shared", ...GRANT_OPTIONS]);
+    const target = new Target("lock", name, { mode: options.shared ? "shared" : undefined });
+    return hold(this.#transport, target, options, work);
+  }
+
+  /** Is like `withLock`, for permits of a semaphore. */
+  async withPermit<T>(name: string, options: api.PermitOptions, work: api.Work<T>): Promise<T> {
+    checkOptions(options, ["limit", "permits", ...GRANT_OPTIONS]);
+    const { limit, permits } = options;
+    return hold(this.#transport, new Target("semaphore", name, { limit, permits }), options, work);
+  }
+
+  /** Is like `withLock`, for one term as the leader of an election. */
+  withLeadership<T>(name: string, work: api.Work<T>): Promise<T>;
+  withLeadership<T>(name: string, options: api.LeadershipOptions, work: api.Work<T>): Promise<T>;
+  async withLeadership<T>(name: string, ...rest: WithWork<api.LeadershipOptions, T>): Promise<T> {
+    const [options = {}, work] = rest.length === 1 ? [undefined, ...rest] : rest;
+    checkOptions(options, ["value", ...GRANT_OPTIONS]);
+    const target = new Target("election", name, { value: options.value });
+    return hold(this.#transport, target, options, work);
+  }
+
+  /** Returns the present leader of an election, if there is one. */
+  async leader(election: string, options: api.CallOptions = {}): Promise<api.Leader | undefined> {
+    const path = `/v1/elections/${escapeName(election)}`;
+    const answer = await this.request("GET", path, options).catch(ignoring("election-vacant"));
+    return answer && readLeader(answer.json() as Item);
+  }
+
+  /** Yields the present leader or `undefined`, and then each change of the leader or its value. */
+  async *watchLeader(
+    election: string,
+    options: api.CallOptions = {},
+  ): AsyncGenerator<api.Leader | undefined, void> {
+    checkOptions(options, ["signal"]);
+    const path = keyPath("/v1/watch/", election);
+    const stream = new Stream(this.#transport, path, { kind: "election" });
+    let reported: api.Leader | undefined | null = null;
+    for await (const step of stream.steps(options.signal)) {
+      if (step.type === "reset") continue;
+      const last = step.items.at(-1); // A transfer has two events in one revision.
+      const leader = last && last.type !== "vacant" ? readLeader(last) : undefined;
+      if (!isDeepStrictEqual(leader, reported)) yield (reported = leader);
+    }
+  }
+
+  /**
+   * Writes a key that lives as long as the program, but does not keep it alive. If the key expires
+   * in an outage or is deleted, the client writes it again. `signal` limits only the first write.
+   */
+  async register(
+    key: api.Data,
+    value: api.Data,
+    options: api.RegisterOptions = {},
+  ): Promise<api.Registration> {
+    checkOptions(options, ["ttlMs", "signal"]);
+    const path = keyPath("/v1/kv/", key);
+    const kept = new KeptKey(this.#transport, path, toBytes(value), checkTtl(options.ttlMs));
+    const forget = () => this.#registrations.delete(kept);
+    this.#registrations.add(kept);
+    try {
+      await kept.start(options.signal);
+    } catch (error) {
+      forget();
+      throw error;
+    }
+    return { close: () => kept.close().finally(forget) };
+  }
+
+  /** Returns the next number of a sequence, or the first of `count`. The numbers can have gaps. */
+  async nextId(
+    sequence: string,
+    options: api.CallOptions & { count?: number } = {},
+  ): Promise<bigint> {
+    checkOptions(options, ["count", "signal"]);
+    const { count, signal } = options;
+    const path = `/v1/ids/${escapeName(sequence)}:next`;
+    // A retry without a key only leaves a gap, whereas a key costs a log entry for each call.
+    const request = { method: "POST", path, query: { count }, signal, repeatable: true };
+    return BigInt(((await send(this.#transport, request)).json() as { first: string }).first);
+  }
+
+  /**
+   * Sends any request below /v1/, with the client's failover and retries. The cluster applies a
+   * write at most once. It cannot read an endless stream, and renews nothing that it acquires.
+   */
+  async request(
+    method: string,
+    path: string,
+    options: api.RequestOptions = {},
+  ): Promise<api.ApiResponse> {
+    checkOptions(options, ["query", "headers", "body", "waitMs", "signal"]);
+    checkRange("waitMs", options.waitMs ?? 0, 0, 86_400_000);
+    method = method.toUpperCase();
+    const line = `${method} ${path}`;
+    if (!/^[A-Z]+ \/v1\/[!-~]*$/.test(line)) {
+      throw new TypeError(
+        `${line} is invalid. Begin with /v1/, and pass names through escapeName.`,
+      );
+    }
+    const repeatable = KEYLESS.test(line) || options.query?.verb === "renew";
+    const request = { ...options, method, path, repeatable };
+    const { status, headers, body, json } = await send(this.#transport, request);
+    return { status, headers, body, json };
+  }
+
+  /**
+   * Ends all calls, waits, watches and registrations, and aborts the signal of each grant. It does
+   * not wait for their functions: each keeps its grant until it has settled.
+   */
+  async close(): Promise<void> {
+    this.#transport.close();
+    await Promise.all([...this.#registrations].map((registration) => registration.close()));
+  }
+}

@@ -1,0 +1,115 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { isGeneratorObject } from "node:util/types";
+import { Acquisition } from "./acquisition.js";
+import { send } from "./call.js";
+import { amend, hasEnded, LockstepError, lostError } from "./errors.js";
+import { Keeper } from "./keeper.js";
+import { onAbort, Scope } from "./signals.js";
+import type { Target } from "./target.js";
+import type { Transport } from "./transport.js";
+import type { Grant, GrantOptions, Work } from "./types.js";
+
+interface Held {
+  transport: Transport;
+  keeper: Keeper;
+  guard: string;
+}
+
+const held = new WeakMap<Grant, Held>();
+/** The grants under which the present code runs, the innermost last. */
+const enclosing = new AsyncLocalStorage<Grant[]>();
+
+export function detailsOf(grant: Grant): Held {
+  const details = held.get(grant);
+  if (!details) throw new TypeError("ifHeld is no grant. Give the one that the function received.");
+  return details;
+}
+
+/** Acquires a grant, runs the work to its end, and releases the grant. */
+export async function hold<T>(
+  transport: Transport,
+  target: Target,
+  options: GrantOptions,
+  work: Work<T>,
+): Promise<T> {
+  if (typeof work !== "function") throw new TypeError("The work is missing. Give a function last.");
+  const outer = (enclosing.getStore() ?? []).filter((grant) => grant.remainingMs > 0);
+  const own = outer.filter((grant) => detailsOf(grant).transport === transport);
+  const scope = new Scope(options.signal, transport.closed);
+  try {
+    const acquisition = new Acquisition(
+      transport,
+      target,
+      { ...options, signal: scope.signal },
+      own,
+    );
+    const lease = await acquisition.acquire();
+    const keeper = new Keeper(transport, target.subject, lease, target.renewal(lease.id));
+    onAbort(keeper.doubted, () => scope.abort(keeper.doubted.reason));
+    const grant = newGrant(keeper, scope.signal);
+    held.set(grant, { transport, keeper, guard: target.guard(lease) });
+
+    const [result] = await Promise.allSettled([
+      enclosing.run([...outer, grant], () => run(work, grant)),
+    ]);
+    keeper.trouble(); // The work may have blocked the event loop beyond the deadline.
+    keeper.stop();
+    scope.abort(keeper.trouble()); // This stops tasks that the work has not awaited.
+    const failure = await release(acquisition, grant);
+    if (result.status === "rejected") throw result.reason;
+    if (failure) throw failure;
+    return result.value;
+  } finally {
+    scope.end();
+  }
+}
+
+function newGrant(keeper: Keeper, signal: AbortSignal): Grant {
+  return {
+    token: keeper.lease.token,
+    lease: keeper.lease.id,
+    signal,
+    lost: keeper.lost,
+    get remainingMs() {
+      return keeper.remainingMs;
+    },
+    check() {
+      const trouble = keeper.trouble();
+      if (trouble) throw trouble;
+    },
+  };
+}
+
+async function run<T>(work: Work<T>, grant: Grant): Promise<T> {
+  try {
+    grant.check(); // Other code may have blocked the event loop since the acquire.
+    const result = await work(grant);
+    if (!isGeneratorObject(result)) return result;
+  } catch (error) {
+    // Node's own functions wrap the reason of a signal, which hides its code.
+    const { name, cause } = Object(error) as Partial<Error>;
+    throw name === "AbortError" && cause instanceof LockstepError ? cause : error;
+  }
+  throw new TypeError("A generator would run after the release. Give an async function.");
+}
+
+/** Returns the failure, which must not replace an exception of the work. */
+async function release(acquisition: Acquisition, grant: Grant): Promise<Error | undefined> {
+  const { transport, target } = acquisition;
+  try {
+    grant.lost.throwIfAborted();
+    await send(transport, target.release(grant.lease));
+    if (acquisition.queued) await acquisition.abandon(grant.lease);
+    return undefined;
+  } catch (thrown) {
+    const error = thrown as LockstepError;
+    await acquisition.abandon(grant.lease); // After a loss, the cluster may still count it as held.
+    if (grant.lost.aborted) return error;
+    if (!hasEnded(error)) {
+      const message = `${target.subject} was not released after its function had run.`;
+      return amend(error, { outcome: "unknown" }, `${message} ${error.message}`);
+    }
+    const releasedByEarlierAttempt = error.outcome === "unknown" && error.code !== "grant-lost";
+    return releasedByEarlierAttempt ? undefined : lostError(target.subject, error.message);
+  }
+}

@@ -1,0 +1,76 @@
+import { lookup } from "node:dns/promises";
+import { hostname } from "node:os";
+import { checkOptions, checkRange } from "./arguments.js";
+import { systemClock, type Clock } from "./clock.js";
+import { Credentials } from "./credentials.js";
+import type { ClientOptions } from "./types.js";
+
+const DEFAULT_ENDPOINTS = "127.0.0.1:8400,127.0.0.1:8401,127.0.0.1:8402";
+
+/** The option with which tests replace the clock and the DNS. The package does not export it. */
+export const SYSTEM = Symbol("system");
+
+interface System {
+  now: Clock;
+  lookUp: (host: string) => Promise<string[]>;
+}
+
+export interface Settings extends System {
+  endpoints: URL[];
+  credentials: Credentials;
+  timeoutMs: number;
+  owner: string;
+  warn: (message: string) => void;
+}
+
+export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<System> }): Settings {
+  checkOptions(options, [
+    "endpoints",
+    "certificates",
+    "token",
+    "tokenFile",
+    "timeoutMs",
+    "owner",
+    "onWarning",
+  ]);
+  const {
+    endpoints = variable("LOCKSTEP_ENDPOINTS") ?? DEFAULT_ENDPOINTS,
+    certificates = variable("LOCKSTEP_CERTS"),
+    token = options.tokenFile ? undefined : variable("LOCKSTEP_AUTH_TOKEN"),
+    tokenFile = token ? undefined : variable("LOCKSTEP_AUTH_TOKEN_FILE"),
+    owner = `${process.pid}@${hostname()}`,
+    onWarning = (message: string) => process.emitWarning(message, "LockstepWarning"),
+  } = options;
+  if (token && tokenFile) throw new TypeError("token and tokenFile are both set. Give only one.");
+  if (Buffer.byteLength(owner) > 256)
+    throw new RangeError("owner is too long. Give at most 256 bytes.");
+  const urls = String(endpoints).match(/[^\s,]+/g) ?? [""];
+  return {
+    endpoints: urls.map((url) => parseEndpoint(url, certificates ? "https" : "http")),
+    credentials: new Credentials(token, tokenFile, certificates),
+    timeoutMs: checkRange("timeoutMs", options.timeoutMs ?? 10_000, 100, 86_400_000),
+    owner,
+    // An exception of the program's callback must not end a renewal.
+    warn: (message) => queueMicrotask(() => onWarning(message)),
+    now: systemClock(),
+    lookUp: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
+    ...options[SYSTEM],
+  };
+}
+
+function variable(name: string): string | undefined {
+  const value = process.env[name]?.trim();
+  return value === "" ? undefined : value;
+}
+
+function parseEndpoint(text: string, scheme: string): URL {
+  const setting = "endpoints or LOCKSTEP_ENDPOINTS";
+  if (text.includes("@")) {
+    throw new TypeError(`${setting} has a user or password. Remove it, and use a token.`);
+  }
+  const url = text.includes("://") ? text : `${scheme}://${text}`;
+  if (!/^https?:\/\/[^/?#]+\/?$/i.test(url) || !URL.canParse(url) || new URL(url).port === "0") {
+    throw new TypeError(`${setting} has the invalid URL "${text}". Write http[s]://HOST:PORT.`);
+  }
+  return new URL(url);
+}

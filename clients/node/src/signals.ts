@@ -1,0 +1,58 @@
+const TIMER_MAX_MS = 2 ** 31 - 1;
+
+// Each signal gets one listener, because Node warns about more than ten.
+const actions = new WeakMap<AbortSignal, Set<() => void>>();
+
+/** Runs the action when the signal aborts, or at once. The result cancels that. */
+export function onAbort(signal: AbortSignal | undefined, action: () => void): () => void {
+  if (signal?.aborted) action();
+  if (!signal || signal.aborted) return () => undefined;
+  const waiting = actions.get(signal) ?? new Set();
+  if (!actions.has(signal)) listen(signal, waiting);
+  waiting.add(action);
+  return () => waiting.delete(action);
+}
+
+function listen(signal: AbortSignal, waiting: Set<() => void>): void {
+  signal.addEventListener("abort", () => waiting.forEach((run) => run()), { once: true });
+  actions.set(signal, waiting);
+}
+
+/** Aborts with any of its parents. Unlike `AbortSignal.any`, it leaves nothing in them at `end`. */
+export class Scope extends AbortController {
+  readonly #links: (() => void)[];
+
+  constructor(...parents: (AbortSignal | undefined)[]) {
+    super();
+    this.#links = parents.map((parent) => onAbort(parent, () => this.abort(parent?.reason)));
+  }
+
+  end(): void {
+    for (const unlink of this.#links) unlink();
+  }
+}
+
+export interface Waiting {
+  signal?: AbortSignal;
+  /** The wait does not keep the process alive. */
+  background?: boolean;
+}
+
+/** Waits for the time, the signal or `event`. Returns false if the signal has aborted. */
+export async function sleep(ms: number, waiting: Waiting = {}, event?: Promise<unknown>) {
+  let timer: NodeJS.Timeout | undefined;
+  let unlink: (() => void) | undefined;
+  await new Promise<void>((resolve) => {
+    timer = setTimeout(resolve, Math.max(0, Math.min(ms, TIMER_MAX_MS)));
+    if (waiting.background) timer.unref();
+    unlink = onAbort(waiting.signal, resolve);
+    void event?.then(() => resolve());
+  });
+  clearTimeout(timer);
+  unlink?.();
+  return !waiting.signal?.aborted;
+}
+
+export function jitter(maxMs: number): number {
+  return (maxMs * (1 + Math.random())) / 2;
+}

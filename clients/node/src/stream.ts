@@ -1,0 +1,141 @@
+import type { IncomingMessage } from "node:http";
+import type { Answer } from "./attempt.js";
+import { send, type Request } from "./call.js";
+import type { Integer, Item } from "./encoding.js";
+import { isTemporary, messageOf, statusOf } from "./errors.js";
+import { parseFields } from "./json.js";
+import { jitter, onAbort, Scope, sleep } from "./signals.js";
+import type { Transport } from "./transport.js";
+
+/** A node that is in contact with the majority sends a frame at least every 5 s. */
+const SILENCE_MAX_MS = 7000;
+const WATCH = { method: "GET", headers: { accept: "application/x-ndjson" }, stream: true };
+
+interface Frame {
+  event?: string;
+  revision?: Integer;
+  items?: Item[];
+  events?: Item[];
+  retry_ms?: number;
+}
+
+type Step = { type: "state" | "changes"; revision: bigint; items: Item[] } | { type: "reset" };
+
+/** A watch that resumes across connections and nodes. */
+export class Stream {
+  /** The cluster and epoch of the revision. It is set by the first connection. */
+  #origin: Request["query"];
+
+  /** @param after the last revision that the program has seen. Without it, the state comes first. */
+  constructor(
+    private readonly transport: Transport,
+    private readonly path: string,
+    private readonly query: Request["query"],
+    private after?: bigint,
+  ) {}
+
+  async *steps(signal: AbortSignal | undefined): AsyncGenerator<Step, void> {
+    const { settings, closed } = this.transport;
+    const scope = new Scope(signal, closed);
+    try {
+      for (let warned = false; ; await sleep(jitter(200), scope)) {
+        try {
+          yield* this.#connect(scope.signal);
+          warned = false;
+        } catch (error) {
+          const status = statusOf(error);
+          // A node may still count the previous connection, and a new token may arrive.
+          const mayPass =
+            this.#origin && (status === 429 || (status === 401 && settings.credentials.renewable));
+          if (status === 410 && this.after !== undefined) yield* this.#reset();
+          else if (!isTemporary(error) && !mayPass) throw error;
+          else if (!warned) settings.warn(`The watch ${this.path} goes on. ${messageOf(error)}`);
+          warned = true;
+        }
+      }
+    } finally {
+      scope.end();
+    }
+  }
+
+  async *#connect(signal: AbortSignal): AsyncGenerator<Step, void> {
+    const { transport, path, after } = this;
+    const start = after === undefined ? { initial: true } : { from: after + 1n, ...this.#origin };
+    const answer = await send(transport, {
+      ...WATCH,
+      path,
+      query: { ...this.query, ...start },
+      signal,
+    });
+    const { "lockstep-cluster": cluster, "lockstep-epoch": epoch } = answer.headers;
+    this.#origin = cluster
+      ? { cluster: String(cluster), epoch: epoch?.toString() }
+      : { ...this.#origin };
+    const unlink = onAbort(signal, () => answer.raw.destroy());
+    try {
+      yield* this.#read(answer, signal);
+    } finally {
+      unlink();
+      answer.raw.destroy();
+    }
+    if (signal.aborted) return;
+    transport.discardIdle();
+    transport.routes.failOver(answer.route);
+  }
+
+  /** Returns to continue on the next node. It ignores the frames of newer versions. */
+  async *#read({ raw }: Answer, signal: AbortSignal): AsyncGenerator<Step, void> {
+    const state: Item[][] = [];
+    for await (const line of lines(raw)) {
+      if (signal.aborted || !this.transport.cluster.accept(raw.headers)) return;
+      const frame: Frame = parseFields(line);
+      const revision = BigInt(frame.revision ?? 0);
+      switch (frame.event) {
+        case "state":
+          state.push(frame.items ?? []);
+          break;
+        case "synced":
+          this.after = revision;
+          yield { type: "state", revision, items: state.splice(0).flat() };
+          break;
+        case "change":
+          this.after = revision;
+          yield { type: "changes", revision, items: frame.events ?? [] };
+          break;
+        case "progress":
+          if (this.after !== undefined && revision > this.after) this.after = revision;
+          break;
+        case "gap":
+        case "diverged":
+          yield* this.#reset();
+          return;
+        case "goodbye":
+        case "denied": // The next request has new credentials, or gets the reason.
+        case undefined:
+          await sleep(frame.retry_ms ?? 0, { signal });
+          return;
+      }
+    }
+  }
+
+  *#reset(): Generator<Step, void> {
+    if (this.after === undefined) return;
+    this.after = undefined;
+    yield { type: "reset" };
+  }
+}
+
+/** Yields complete lines until the stream breaks or is silent. The program's time does not count. */
+async function* lines(raw: IncomingMessage): AsyncGenerator<string, void> {
+  const chunks = (raw.setEncoding("utf8") as AsyncIterable<string>)[Symbol.asyncIterator]();
+  for (let rest = ""; ;) {
+    const silence = setTimeout(() => raw.destroy(), SILENCE_MAX_MS);
+    const chunk = await chunks.next().catch(() => undefined);
+    clearTimeout(silence);
+    if (!chunk || chunk.done) return;
+    const parts = chunk.value.split("\n");
+    parts[0] = rest + (parts[0] ?? "");
+    rest = parts.pop() ?? "";
+    yield* parts;
+  }
+}

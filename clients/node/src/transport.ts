@@ -1,0 +1,61 @@
+import { Agent as HttpAgent } from "node:http";
+import { Agent as HttpsAgent } from "node:https";
+import { KnownCluster } from "./cluster.js";
+import { closedError, messageOf } from "./errors.js";
+import { Routes } from "./routes.js";
+import type { Settings } from "./settings.js";
+import { Slots } from "./slots.js";
+
+const CALLS_MAX = 64;
+const POLLS_MAX = 128;
+// The timeout closes idle sockets, which do not keep the process alive.
+const POOL = { keepAlive: true, maxFreeSockets: CALLS_MAX, timeout: 30_000 };
+
+/** The state that all calls of one client share. */
+export class Transport {
+  readonly routes: Routes;
+  readonly cluster = new KnownCluster();
+  readonly http = new HttpAgent(POOL);
+  readonly https = new HttpsAgent(POOL);
+  // Each kind of request has its own slots, so a renewal never queues behind a call.
+  readonly calls = new Slots(CALLS_MAX);
+  readonly upkeep = new Slots(CALLS_MAX);
+  readonly polls = new Slots(POLLS_MAX);
+  /** The callers that wait for each path. */
+  readonly lines = new Map<string, Slots>();
+  /** The idle sources of idempotency keys. The cluster stores only the last answer of each. */
+  readonly sessions: { id: string; number: number }[] = [];
+  readonly #open = new AbortController();
+  readonly closed: AbortSignal = this.#open.signal;
+  #credentialsReadAt: number;
+
+  constructor(readonly settings: Settings) {
+    this.routes = new Routes(settings);
+    this.#credentialsReadAt = this.now();
+  }
+
+  now(): number {
+    return this.settings.now();
+  }
+
+  refreshCredentials(maxAgeMs: number): void {
+    if (this.now() - this.#credentialsReadAt < maxAgeMs) return;
+    this.#credentialsReadAt = this.now();
+    try {
+      this.settings.credentials.read();
+    } catch (error) {
+      this.settings.warn(`The client keeps its last credentials. ${messageOf(error)}`);
+    }
+  }
+
+  discardIdle(): void {
+    for (const agent of [this.http, this.https]) {
+      for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
+    }
+  }
+
+  close(): void {
+    this.#open.abort(closedError("unknown"));
+    this.discardIdle();
+  }
+}

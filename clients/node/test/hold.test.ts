@@ -1,0 +1,102 @@
+import assert from "node:assert/strict";
+import { getEventListeners } from "node:events";
+import { test } from "node:test";
+import { setTimeout } from "node:timers/promises";
+import type { Grant } from "../src/index.js";
+import { connect, noWork, onNode } from "./support.js";
+
+test("an exception passes unchanged, and releases the lock", onNode, async (t) => {
+  const [client, name] = connect(t);
+  const own = new Error("own");
+  await assert.rejects(
+    client.withLock(name, () => Promise.reject(own)),
+    (error) => error === own,
+  );
+  await assert.rejects(
+    client.withLock(name, () => client.kv.list(name)),
+    /generator/,
+  );
+  assert.equal(await client.withLock(name, { waitMs: 0 }, noWork), "done");
+});
+
+test("the guard of each kind holds only inside its function", onNode, async (t) => {
+  const [client, prefix] = connect(t);
+  const name = `${prefix}/../ü, ;:'`;
+  const work = (ifHeld: Grant) => client.kv.put(name, "", { ifHeld }).then(() => ifHeld);
+  for (const grant of [
+    await client.withLock(name, work),
+    await client.withLock(name, { shared: true }, work),
+    await client.withPermit(name, { limit: 3, permits: 2 }, work),
+    await client.withLeadership(name, work),
+  ]) {
+    assert.throws(grant.check, { code: "grant-lost" });
+    assert.ok(grant.signal.aborted);
+    await assert.rejects(client.kv.delete(name, { ifHeld: grant }), { code: "stale-token" });
+  }
+});
+
+test("a shared lock admits only shared holders", onNode, async (t) => {
+  const [client, name] = connect(t);
+  await client.withLock(name, { shared: true }, async () => {
+    await assert.rejects(client.withLock(name, { waitMs: 0 }, noWork), { code: "lock-held" });
+    await client.withLock(name, { shared: true, waitMs: 0 }, noWork);
+  });
+});
+
+test("check sees a loss while the event loop is blocked, and the call fails", onNode, async (t) => {
+  const [client, name] = connect(t);
+  const holding = client.withLock(name, { ttlMs: 2000 }, (grant) => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, grant.remainingMs + 10);
+    assert.equal(grant.signal.aborted, false);
+    assert.throws(grant.check, { code: "grant-lost" });
+    assert.equal(grant.signal.aborted, true);
+  });
+  await assert.rejects(holding, { code: "grant-lost" });
+});
+
+test("a forced release fails the call, although the work succeeds", onNode, async (t) => {
+  const [client, name] = connect(t);
+  for (const writes of [false, true]) {
+    const holding = client.withLock(name, { ttlMs: 3_600_000 }, async (grant) => {
+      await client.request("DELETE", `/v1/locks/${name}?force=true&reason=test`);
+      if (writes) await assert.rejects(client.kv.put(name, "", { ifHeld: grant }));
+      assert.equal(grant.signal.aborted, writes);
+    });
+    await assert.rejects(holding, { code: "grant-lost" });
+  }
+});
+
+test("close stops the work, and releases after it", onNode, async (t) => {
+  const [[client, name], [other]] = [connect(t), connect(t)];
+  const take = () => other.withLock(name, { waitMs: 0 }, noWork);
+  const holding = client.withLock(name, async ({ signal }) => {
+    await client.close();
+    await assert.rejects(take, { code: "lock-held" });
+    await setTimeout(60_000, undefined, { signal });
+  });
+  await assert.rejects(holding, { code: "closed" });
+  await take();
+});
+
+test("more callers than one line all get the lock alone, with one listener", onNode, async (t) => {
+  const [client, name] = connect(t);
+  const { signal } = new AbortController();
+  const count = async () => Number((await client.kv.get(name))?.value ?? 0);
+  const work = async () => client.kv.put(name, String((await count()) + 1));
+  const calls = Array.from({ length: 48 }, () => client.withLock(name, { signal }, work));
+  assert.equal(getEventListeners(signal, "abort").length, 1);
+  await Promise.all(calls);
+  assert.equal(await count(), 48);
+});
+
+test("an observer sees each term", onNode, async (t) => {
+  const [client, name] = connect(t, { owner: "me" });
+  const leaders = client.watchLeader(name);
+  assert.deepEqual(await leaders.next(), { value: undefined, done: false });
+  await client.withLeadership(name, { value: "address" }, async ({ token }) => {
+    const leader = { owner: "me", value: "address", token };
+    assert.deepEqual([(await leaders.next()).value, await client.leader(name)], [leader, leader]);
+  });
+  assert.deepEqual(await leaders.next(), { value: undefined, done: false });
+  assert.equal(await client.leader(name), undefined);
+});

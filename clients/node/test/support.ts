@@ -1,0 +1,32 @@
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer, type RequestListener } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { TestContext } from "node:test";
+import { Lockstep, type ClientOptions } from "../src/index.js";
+
+export const endpoints = process.env.LOCKSTEP_TEST_ENDPOINT ?? "";
+export const onNode = { skip: !endpoints && "needs a node in LOCKSTEP_TEST_ENDPOINT" };
+export const noWork = () => "done";
+
+/** Returns a client and a new name. */
+export function connect(t: TestContext, options: ClientOptions = {}): [Lockstep, string] {
+  const client = new Lockstep({
+    endpoints,
+    certificates: "",
+    token: "",
+    tokenFile: "",
+    ...options,
+  });
+  t.after(() => client.close());
+  return [client, randomUUID()];
+}
+
+export async function mock(t: TestContext, handler: RequestListener): Promise<Lockstep> {
+  const server = createServer((request, response) => {
+    handler(request, response.setHeader("lockstep-node", "mock"));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close());
+  return connect(t, { endpoints: `127.0.0.1:${(server.address() as AddressInfo).port}` })[0];
+}
