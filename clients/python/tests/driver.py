@@ -80,16 +80,20 @@ class DrivenClient(ClientBase):
     def do_lead(self, command):
         handle = command["handle"]
 
-        def work(leadership):
-            self.observe(handle, leadership, block_callbacks=False)
+        def work(grant):
+            self.observe(handle, grant, block_callbacks=False)
             while not self.work_finished.is_set():
-                if leadership.stop.wait(0.05):
+                if grant.stop.wait(0.05):
                     self.report(handle, "interrupted")
                     self.work_finished.wait()
             self.report(handle, "stopped")
 
-        election = self.ls.election(command["name"], ttl=command["ttl_ms"] / 1000)
-        election.run(work, cancel=self.cancels[handle])
+        name, ttl, cancel = command["name"], command["ttl_ms"] / 1000, self.cancels[handle]
+        if command["kind"] == "lock":
+            with self.ls.lock(name, ttl=ttl, cancel=cancel) as grant:
+                work(grant)
+        else:
+            self.ls.election(name, ttl=ttl).run(work, cancel=cancel)
 
     def do_shards(self, command: Json) -> Json:
         def task(shard: lockstep.Shard) -> None:

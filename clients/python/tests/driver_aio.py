@@ -77,8 +77,8 @@ class DrivenClient(ClientBase):
     async def do_lead(self, command: Json) -> None:
         handle = command["handle"]
 
-        async def work(leadership: lockstep.aio.Leadership) -> None:
-            self.follow(handle, leadership, None)
+        async def work(grant: lockstep.aio.Grant) -> None:
+            self.follow(handle, grant, None)
             try:
                 await self.work_finished.wait()
             except asyncio.CancelledError:
@@ -91,7 +91,12 @@ class DrivenClient(ClientBase):
                 self.report(handle, "stopped")
 
         self.allow_cancel(command)
-        await self.ls.election(command["name"], ttl=command["ttl_ms"] / 1000).run(work)
+        name, ttl = command["name"], command["ttl_ms"] / 1000
+        if command["kind"] == "lock":
+            async with self.ls.lock(name, ttl=ttl) as grant:
+                await work(grant)
+        else:
+            await self.ls.election(name, ttl=ttl).run(work)
 
     async def do_shards(self, command: Json) -> None:
         async def task(shard: lockstep.Shard) -> None:

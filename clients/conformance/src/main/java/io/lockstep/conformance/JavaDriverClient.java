@@ -223,21 +223,26 @@ final class JavaDriverClient {
 
   private void lead(String handle, JsonNode command) throws InterruptedException {
     callers.put(handle, Thread.currentThread());
-    lockstep
-        .election(command.required("name").asText())
-        .ttl(duration(command, "ttl_ms"))
-        .run(
-            leadership -> {
-              observe(handle, leadership, false);
-              while (workFinished.getCount() > 0) {
-                try {
-                  workFinished.await();
-                } catch (InterruptedException e) {
-                  events.accept(event(handle, "interrupted"));
-                }
-              }
-              events.accept(event(handle, "stopped"));
-            });
+    if (command.required("kind").asText().equals("lock")) {
+      lock(command).run(Duration.ofMinutes(1), grant -> workUntilFinished(handle, grant));
+    } else {
+      lockstep
+          .election(command.required("name").asText())
+          .ttl(duration(command, "ttl_ms"))
+          .run(leadership -> workUntilFinished(handle, leadership));
+    }
+  }
+
+  private void workUntilFinished(String handle, Grant grant) {
+    observe(handle, grant, false);
+    while (workFinished.getCount() > 0) {
+      try {
+        workFinished.await();
+      } catch (InterruptedException e) {
+        events.accept(event(handle, "interrupted"));
+      }
+    }
+    events.accept(event(handle, "stopped"));
   }
 
   private void shards(String handle, JsonNode command) throws InterruptedException {

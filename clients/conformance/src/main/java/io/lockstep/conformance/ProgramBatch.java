@@ -108,7 +108,8 @@ public final class ProgramBatch {
   private void perform(Entry entry, DriverProcess driver, Pauses pauses)
       throws IOException, InterruptedException {
     String name = name(entry.client.prefix(), entry.seed);
-    try (ProgramRun run = new ProgramRun(name, RandomProgram.of(entry.seed), cluster, driver)) {
+    RandomProgram program = Parts.of(entry.driver.ping()).program(entry.seed);
+    try (ProgramRun run = new ProgramRun(name, program, cluster, driver)) {
       failures.put(name, run.run(pauses));
       blocks.addAndGet(run.blocks());
     }

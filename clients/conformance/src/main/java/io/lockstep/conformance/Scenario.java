@@ -31,6 +31,7 @@ public record Scenario(String name, Content content) {
   /** The fields of a file. Jackson refuses all others. */
   public static final class Content {
     @JsonProperty String requires = "";
+    @JsonProperty String part = "";
     @JsonProperty public boolean slow;
     @JsonProperty boolean timed;
     @JsonProperty ClusterType cluster = ClusterType.SHARED;

@@ -31,13 +31,15 @@ final class ScenarioRun implements AutoCloseable {
   }
 
   /** Returns the report of the failure, if the client fails. */
-  Optional<String> run() throws InterruptedException {
+  Optional<String> run(Parts parts) throws InterruptedException {
     String place = "";
     try {
       int number = 0;
       for (ObjectNode step : scenario.content().steps) {
         place = "step " + ++number + " " + step;
-        perform(step);
+        if (parts.includes(step)) {
+          perform(step);
+        }
       }
       place = "after the last step";
       Hold.checkNoOverlap(clients.values().stream().flatMap(c -> c.holds().stream()).toList());

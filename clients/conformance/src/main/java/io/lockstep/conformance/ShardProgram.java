@@ -73,7 +73,7 @@ public final class ShardProgram {
     }
     http("GET", "").putObject("until").put("worker_count", 0).put("owned", 0);
     Scenario.Content content = new Scenario.Content();
-    content.requires = "Rules 17 to 20 and 25, in this program: " + steps;
+    content.requires = "Part shards, in this program: " + steps;
     content.steps = steps;
     return new Scenario(group, content);
   }

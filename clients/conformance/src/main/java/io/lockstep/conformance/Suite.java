@@ -3,6 +3,7 @@ package io.lockstep.conformance;
 import io.lockstep.conformance.Scenario.ClusterType;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ public final class Suite {
   public record Client(
       String prefix, List<String> driver, List<Scenario> scenarios, List<Long> seeds) {}
 
-  private record Driver(List<String> command, DriverProcess process) {}
+  private record Driver(List<String> command, DriverProcess process, Parts parts) {}
 
   private interface Task {
     void run(Scenario scenario) throws IOException, InterruptedException;
@@ -55,20 +56,21 @@ public final class Suite {
   /** Returns the name of each scenario and program with its failure, if it has one. */
   public Map<String, Optional<String>> run(List<Client> clients)
       throws IOException, InterruptedException {
-    List<Scenario> all = clients.stream().flatMap(client -> client.scenarios.stream()).toList();
+    List<List<Scenario>> ofClients = new ArrayList<>();
     Map<Client, DriverProcess> processes = new LinkedHashMap<>();
     try {
       for (Client client : clients) {
-        Driver driver = new Driver(client.driver, DriverProcess.start(client.driver));
-        processes.put(client, driver.process);
-        client.scenarios.forEach(scenario -> drivers.put(scenario.name(), driver));
+        DriverProcess process = DriverProcess.start(client.driver);
+        processes.put(client, process);
+        ofClients.add(assign(client, new Driver(client.driver, process, Parts.of(process.ping()))));
       }
+      List<Scenario> all = ofClients.stream().flatMap(List::stream).toList();
       Map<String, Scenario> firstUsers = new TreeMap<>();
       all.forEach(scenario -> firstUsers.putIfAbsent(clusterName(scenario), scenario));
       atOnce(List.copyOf(firstUsers.values()), s -> clusters.put(clusterName(s), startCluster(s)));
       // These scenarios have a few fixed keys, so the clients take turns.
-      for (Client client : clients) {
-        atOnce(client.scenarios.stream().filter(s -> !s.content().timed).toList(), this::perform);
+      for (List<Scenario> scenarios : ofClients) {
+        atOnce(scenarios.stream().filter(s -> !s.content().timed).toList(), this::perform);
       }
       atOnce(all.stream().filter(s -> s.content().timed).toList(), this::perform);
       if (clients.stream().anyMatch(client -> !client.seeds.isEmpty())) {
@@ -81,26 +83,39 @@ public final class Suite {
     return new TreeMap<>(failures);
   }
 
+  /** Returns the scenarios for which the driver has all parts. */
+  private List<Scenario> assign(Client client, Driver driver) {
+    List<Scenario> assigned = new ArrayList<>();
+    for (Scenario scenario : client.scenarios) {
+      List<String> missing = driver.parts.missingFor(scenario);
+      if (missing.isEmpty()) {
+        drivers.put(scenario.name(), driver);
+        assigned.add(scenario);
+      } else {
+        System.out.println("omitted " + scenario.name() + ": the driver lacks " + missing);
+      }
+    }
+    return assigned;
+  }
+
   private void perform(Scenario scenario) throws InterruptedException {
     Driver driver = Objects.requireNonNull(drivers.get(scenario.name()));
     if (!scenario.content().needsShards()) {
       perform(scenario, driver);
-    } else if (driver.process.ping().path("shards").asBoolean()) {
+    } else {
       groups.acquire();
       try {
         perform(scenario, driver);
       } finally {
         groups.release();
       }
-    } else {
-      System.out.println("omitted " + scenario.name() + ": the driver has no shards");
     }
   }
 
   private void perform(Scenario scenario, Driver driver) throws InterruptedException {
     Cluster cluster = Objects.requireNonNull(clusters.get(clusterName(scenario)));
     try (ScenarioRun run = new ScenarioRun(scenario, cluster, driver.process, driver.command)) {
-      failures.put(scenario.name(), run.run());
+      failures.put(scenario.name(), run.run(driver.parts));
     }
     if (scenario.content().cluster != ClusterType.SHARED) {
       cluster.close();
