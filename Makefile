@@ -10,10 +10,10 @@ help: ## list the targets
 one: ## one test class or method: T=FailoverIT, T=KvTest#method; ARGS go to Maven
 	@.ci/one '$(T)' $(ARGS)
 
-lint: ## the formatter's check, Error Prone, NullAway, ruff, mypy, shellcheck and actionlint
+lint: ## the formatter's check, Error Prone, NullAway, ruff, mypy, gofmt, go vet, tsc, ESLint, Prettier, shellcheck and actionlint
 	.ci/lint
 
-format: ## rewrite every source file with google-java-format
+format: ## rewrite every Java file with google-java-format
 	mvn -B -q -N validate dependency:copy@fetch-formatter exec:exec@format -Dformat.mode=apply
 
 sim: ## the simulator: SEED=7 for one traced run, SEEDS=1..2000 for many

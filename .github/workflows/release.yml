@@ -35,6 +35,8 @@ jobs:
           [ "$(image_repository)" = "ghcr.io/${GITHUB_REPOSITORY,,}" ] || fail "set release.url in pom.xml to the URL of this repository"
       - name: Install setuptools
         run: micromamba create -q -y -p /opt/python --override-channels -c conda-forge python=3.10 'setuptools>=70.1'
+      - name: Install Node
+        run: micromamba create -q -y -p /opt/lockstep-tests/node-26 --override-channels -c conda-forge nodejs=26
       - name: Build, and sign if there is a key
         env:
           GPG_PRIVATE_KEY: ${{ secrets.GPG_PRIVATE_KEY }}

@@ -29,6 +29,7 @@ public enum Group {
   ZOOKEEPER(Level.ALL, "system.zookeeper", "zookeeper"),
   MODEL(Level.ALL),
   PLATFORMS(Level.ALL),
+  GO_NODE(Level.ALL, "system.clients.gonode"),
   HA(Level.ALL, "system.clients.ha", "flink", "spark"),
   PACKAGING(Level.ALL, "system.packaging");
 

@@ -2,11 +2,14 @@ package io.lockstep.system.clients;
 
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.lockstep.conformance.Parts;
 import io.lockstep.conformance.ProgramBatch;
 import io.lockstep.conformance.RandomProgram;
 import io.lockstep.conformance.Scenario;
 import io.lockstep.conformance.ShardProgram;
 import io.lockstep.conformance.Suite;
+import io.lockstep.system.clients.gonode.Go;
+import io.lockstep.system.clients.gonode.NodeJs;
 import io.lockstep.system.clients.python.Python;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.testing.Group;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -27,9 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Runs the scenarios and random programs against the Java and the Python client. {@code
- * -Dscenarios=REGEX} selects some, by names such as {@code python-failover} or {@code program-7}.
- * {@code -Dseeds=FROM..TO} sets the seeds of the programs.
+ * Runs the scenarios and random programs against each client. {@code -Dscenarios=REGEX} selects
+ * some, by names such as {@code python-failover} or {@code program-7}. {@code -Dseeds=FROM..TO}
+ * sets the seeds of the programs.
  */
 @Isolated("its scenarios run concurrently, and have short leases")
 class ConformanceIT {
@@ -58,6 +62,38 @@ class ConformanceIT {
             client("java-", JavaDrivers.onJava17(classes), seeds, _ -> true),
             client("python-", Python.driver(Python.newest()), seeds, _ -> true),
             asyncioClient(seeds)));
+  }
+
+  @InGroup(Group.GO_NODE)
+  @TestFactory
+  Stream<DynamicTest> oldestGoAndNodePassForTheirParts(@TempDir Path folder) throws Exception {
+    return runOnGoAndNode(folder, Go.OLDEST, NodeJs.OLDEST, seeds(RandomProgram.EVERYDAY_SEEDS));
+  }
+
+  @InGroup(Group.GO_NODE)
+  @TestFactory
+  Stream<DynamicTest> newestGoAndNodePassForTheirParts(@TempDir Path folder) throws Exception {
+    return runOnGoAndNode(folder, Go.NEWEST, NodeJs.NEWEST, seeds(RandomProgram.seeds("13..24")));
+  }
+
+  private static Stream<DynamicTest> runOnGoAndNode(
+      Path folder, Go go, NodeJs node, List<Long> seeds) throws Exception {
+    List<String> goDriver =
+        List.of("env", "GORACE=halt_on_error=1", go.build(folder, "-race ./internal/driver"));
+    List<String> nodeDriver = node.command(NodeJs.CLIENT + "/target/test/driver.js");
+    return run(
+        folder,
+        List.of(smallClient("go-", goDriver, seeds), smallClient("node-", nodeDriver, seeds)));
+  }
+
+  /** The test names the parts too, so it fails if a driver declares fewer. */
+  private static Suite.Client smallClient(String prefix, List<String> driver, List<Long> seeds)
+      throws IOException {
+    Parts parts = new Parts(Set.of("shared", "semaphore", "election", "watch", "tls"));
+    Suite.Client all = client(prefix, driver, seeds, _ -> true);
+    List<Scenario> own =
+        all.scenarios().stream().filter(s -> parts.missingFor(s).isEmpty()).toList();
+    return new Suite.Client(prefix, driver, own, all.seeds());
   }
 
   /** Omits the costly scenarios, which check only code that the blocking client runs too. */

@@ -54,6 +54,20 @@ class ReleaseFilesTest {
   }
 
   @Test
+  void goAndNodeClientsHaveThisVersion() {
+    assertTrue(Checkout.read("clients/go/attempt.go").contains("lockstep-go/" + VERSION));
+    assertTrue(Checkout.read("clients/node/src/attempt.ts").contains("lockstep-node/" + VERSION));
+    assertTrue(Checkout.read("clients/node/package.json").contains("\"version\": \"" + VERSION));
+  }
+
+  @Test
+  void goModuleIsAtTheUrlOfTheRepository() {
+    String url = Checkout.read("pom.xml").split("</?release.url>", -1)[1];
+    String module = "module " + url.replaceFirst("https://", "") + "/clients/go\n";
+    assertTrue(Checkout.read("clients/go/go.mod").startsWith(module), "see RELEASING.md");
+  }
+
+  @Test
   void pythonPageInstallsTheWheelOfTheReleaseFirst() {
     String page = Checkout.read("docs/reference/python-client.md");
     assertTrue(page.contains("```\npip install lockstep_client-*.whl\n"));

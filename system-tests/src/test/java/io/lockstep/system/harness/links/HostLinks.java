@@ -40,6 +40,10 @@ public final class HostLinks implements Links {
     return host;
   }
 
+  public NetworkHost addClientHost(String name) {
+    return network.add(name);
+  }
+
   public NetworkHost host(TestNodeProcess node) {
     return hosts.get(node.id);
   }
@@ -47,6 +51,10 @@ public final class HostLinks implements Links {
   /** Disconnects the host of a node completely. */
   public void unplug(TestNodeProcess node) {
     network.unplug(host(node));
+  }
+
+  public void unplug(NetworkHost host) {
+    network.unplug(host);
   }
 
   public void plug(TestNodeProcess node) {

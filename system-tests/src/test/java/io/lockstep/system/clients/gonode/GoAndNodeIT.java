@@ -1,0 +1,157 @@
+package io.lockstep.system.clients.gonode;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.LockstepException;
+import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.harness.Program;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs the own tests and the examples of both clients, and installs them as a user would. */
+@ExtendWith(LockstepExtension.class)
+class GoAndNodeIT {
+  @TempDir Path folder;
+  private String[] variables;
+  private Lockstep client;
+
+  @BeforeEach
+  void connect(LockstepNode node, Lockstep lockstep) {
+    client = lockstep;
+    client.kv().delete("jobs/last");
+    String url = node.endpoint();
+    variables =
+        new String[] {"LOCKSTEP_ENDPOINTS=" + url, "LOCKSTEP_TEST_ENDPOINT=" + url, "PORT=0"};
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void goTestsPassUnderTheRaceDetector(Go go) throws Exception {
+    String output =
+        go.shell(folder)
+            .with(variables)
+            .run("go -C \"$TOP/clients/go\" test -race -v -count=1 ./...");
+    assertTrue(output.contains("--- PASS"), output);
+    assertFalse(output.contains("--- SKIP"), output);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void nodeTestsPass(NodeJs node) throws Exception {
+    String runner = String.join(" ", node.command("--test", "--test-reporter=tap"));
+    String output =
+        node.shell(folder)
+            .with(variables)
+            .run(runner + " \"$TOP\"/clients/node/target/test/*.test.js");
+    assertTrue(output.matches("(?s).*# pass [1-9].*# skipped 0.*"), output);
+  }
+
+  @Test
+  void goServerKeepsItsLockThroughAGracefulStop() throws Exception {
+    stopGracefully(
+        Go.NEWEST.shell(folder), List.of(Go.NEWEST.build(folder, "-race ./examples/server")));
+  }
+
+  @Test
+  void nodeServerKeepsItsLockThroughAGracefulStop() throws Exception {
+    stopGracefully(
+        NodeJs.OLDEST.shell(folder), NodeJs.OLDEST.command(NodeJs.CLIENT + "/examples/server.mjs"));
+  }
+
+  /** With the suffix .git, Go asks only Git for the module, and Git may read only files. */
+  @Test
+  void newProjectRunsTheManualsExampleFromTheModuleInGit() throws Exception {
+    copyFirstExample("go-client.md", "go", "main.go");
+    String script =
+        """
+        export GIT_CONFIG_GLOBAL=$PWD/gitconfig GOMODCACHE=$PWD/modules GOPRIVATE='*'
+        git config --global protocol.allow never
+        git config --global protocol.file.allow always
+        git config --global "url.file://$PWD/.insteadOf" https://git.invalid/
+        mkdir -p lockstep.git/clients && cp -r "$TOP/clients/go" lockstep.git/clients
+        cd lockstep.git && git init -q && git add .
+        git -c user.name=Test -c user.email=test@example.com commit -qm Test
+        git tag clients/go/v0.1.0
+        module=$(go -C clients/go list -m)
+        cd ../project && go mod init example
+        go mod edit -require "$module@v0.1.0" \\
+          -replace "$module=git.invalid/lockstep.git/clients/go@v0.1.0"
+        go run -race -mod=mod -modcacherw .
+        """;
+    Go.OLDEST.shell(folder).with(variables).run(script);
+    assertEquals("done", client.kv().get("jobs/last").orElseThrow().value().text());
+  }
+
+  @Test
+  void newProjectRunsTheManualsExampleFromTheNpmPackage() throws Exception {
+    copyFirstExample("node-client.md", "js", "main.mjs");
+    String script =
+        """
+        "$TOP/packaging/pack-node" .
+        cd project && echo '{}' > package.json
+        npm install --offline --no-audit --no-update-notifier ../lockstep-client-*.tgz
+        [ "$(ls node_modules)" = lockstep-client ]
+        node main.mjs
+        node -e 'import("lockstep-client").then(({ LockstepError }) =>
+          assert.ok(LockstepError && LockstepError === require("lockstep-client").LockstepError))'
+        tee typed.cts > typed.mts <<< 'import { Lockstep } from "lockstep-client";
+          export const token: Promise<bigint> = new Lockstep().withLock("a", (g) => g.token);'
+        "$TOP/clients/node/node_modules/.bin/tsc" --strict --noEmit --module node16 typed.?ts
+        """;
+    NodeJs.OLDEST.shell(folder).with(variables).run(script);
+    assertEquals("done", client.kv().get("jobs/last").orElseThrow().value().text());
+  }
+
+  private void copyFirstExample(String page, String language, String file) throws IOException {
+    String text = Files.readString(Shell.TOP.resolve("docs/reference").resolve(page));
+    String example = text.split("```" + language + "\n", -1)[1].split("```", -1)[0];
+    Files.writeString(Files.createDirectory(folder.resolve("project")).resolve(file), example);
+  }
+
+  /** A request stays open after SIGTERM for longer than the TTL of 10 s, and then writes. */
+  private void stopGracefully(Shell shell, List<String> command) throws Exception {
+    try (Program server = shell.with(variables).start(command)) {
+      server.awaitOutput("\n");
+      int port = Integer.parseInt(server.output().strip().replaceAll(".*:", ""));
+      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        socket.setSoTimeout((int) Program.BOUND.toMillis());
+        var response = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+        String head =
+            "PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nExpect: 100-continue\r\n\r\n";
+        socket.getOutputStream().write(head.getBytes(UTF_8));
+        assertEquals("HTTP/1.1 100 Continue", response.readLine() + response.readLine());
+
+        server.stop().awaitOutput("stopping");
+
+        LockstepException busy =
+            assertThrows(
+                LockstepException.class,
+                () -> client.lock("server").acquire(Duration.ofSeconds(12)));
+        assertEquals("lock-held", busy.code());
+        socket.getOutputStream().write('x');
+        assertEquals("HTTP/1.1 200 OK", response.readLine());
+      }
+      server.ok();
+      client.lock("server").tryAcquire().orElseThrow().close();
+    }
+  }
+}
