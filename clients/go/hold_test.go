@@ -128,3 +128,10 @@ func pull[T any](t *testing.T, values iter.Seq2[T, error]) func() T {
 		return must(value, err)
 	}
 }
+
+func TestClusterEndsAWaitForTheCallersOwnLock(t *testing.T) {
+	c, ctx, name := onNode(t)
+	wantError(t, c.WithLock(ctx, name, func(ctx context.Context, _ *Grant) error {
+		return c.WithLock(ctx, name, noWork, FailOnDeadlock(), MaxWait(time.Minute))
+	}), ErrDeadlock)
+}

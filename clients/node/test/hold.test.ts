@@ -100,3 +100,9 @@ test("an observer sees each term", onNode, async (t) => {
   assert.deepEqual(await leaders.next(), { value: undefined, done: false });
   assert.equal(await client.leader(name), undefined);
 });
+
+test("the cluster ends a wait for the caller's own lock", onNode, async (t) => {
+  const [client, name] = connect(t);
+  const inner = () => client.withLock(name, { failOnDeadlock: true, waitMs: 60_000 }, noWork);
+  await assert.rejects(client.withLock(name, inner), { code: "deadlock" });
+});
