@@ -48,12 +48,12 @@ record BackupKeys(Json header, List<ImportEntry> entries) {
   }
 
   static Process extract(Path file, List<String> options) throws IOException {
+    String jar = System.getProperty("lockstep.runnableJar");
     ProcessBuilder builder =
-        new ProcessBuilder(
-            System.getProperty("lockstep.launcher", "lockstep"),
-            "backup",
-            "extract",
-            file.toAbsolutePath().toString());
+        jar == null
+            ? new ProcessBuilder(System.getProperty("lockstep.launcher", "lockstep"))
+            : new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-jar", jar);
+    builder.command().addAll(List.of("backup", "extract", file.toAbsolutePath().toString()));
     builder.command().addAll(options);
     return builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }

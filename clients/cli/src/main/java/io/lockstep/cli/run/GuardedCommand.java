@@ -52,7 +52,14 @@ abstract class GuardedCommand extends ClusterCommand {
   final Launcher prepare() throws IOException {
     validate();
     new Program(words, invocation().environment()).requireExecutable();
-    Launcher launcher = Launcher.ofProcess();
+    if (System.getProperty("lockstep.runnableJar") != null) {
+      output()
+          .note(
+              "no guard stops the command if this Java process is paused or killed: for production,"
+                  + " use the packages for Linux");
+      return new JvmLauncher(words);
+    }
+    ScriptLauncher launcher = ScriptLauncher.ofProcess();
     setOwner(launcher.owner());
     return launcher;
   }

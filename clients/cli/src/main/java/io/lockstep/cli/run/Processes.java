@@ -15,6 +15,20 @@ final class Processes {
     }
   }
 
+  /** Java sends only SIGTERM and SIGKILL itself. Without a shell, others become SIGTERM. */
+  static void signal(ProcessHandle process, String name) {
+    try {
+      switch (name) {
+        case "KILL" -> process.destroyForcibly();
+        case "TERM" -> process.destroy();
+        default ->
+            new ProcessBuilder("/bin/sh", "-c", "kill -s " + name + " " + process.pid()).start();
+      }
+    } catch (IOException noShell) {
+      process.destroy();
+    }
+  }
+
   static void killTree(long pid) {
     ProcessHandle.of(pid)
         .ifPresent(

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** The user's command, which the launcher starts. */
 final class Program {
-  private static final int NOT_EXECUTABLE = 126;
+  static final int NOT_EXECUTABLE = 126;
   private static final int NOT_FOUND = 127;
 
   private final List<String> words;

@@ -6,7 +6,6 @@ import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.UUID;
 import picocli.CommandLine.Option;
 
 /**
@@ -54,7 +53,7 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
     Launcher launcher = prepare();
     Waiter waiter = new Waiter(output(), subject());
     try (Closeable reports = launcher.listen(waiter::receive);
-        Guard guard = Guard.start(UUID.randomUUID().toString(), launcher)) {
+        Guard guard = launcher.startGuard()) {
       guard.listen(waiter.events()::add);
       onQueued(waiter::showProgress);
       return acquireAndRun(waiter, guard, launcher);

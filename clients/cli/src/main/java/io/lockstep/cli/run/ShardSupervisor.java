@@ -10,7 +10,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +40,7 @@ final class ShardSupervisor {
     this.launcher = launcher;
     this.worker = new ShardWorker(group, output, events::add);
     this.starts = new StartQueue(launcher::requestProcess, System::nanoTime);
-    this.guard = Guard.start(UUID.randomUUID().toString(), launcher);
+    this.guard = launcher.startGuard();
   }
 
   /** Works until a signal or a failure, and returns the exit status when no process is left. */

@@ -37,6 +37,11 @@ final class WatchedProcess implements AutoCloseable {
     return "RSD".indexOf(state()) >= 0;
   }
 
+  /** False on a system without {@code /proc}. */
+  boolean isZombie() {
+    return state() == 'Z';
+  }
+
   private char state() {
     try {
       String text = stat == null ? "" : stat.read();

@@ -39,7 +39,7 @@ class GuardTest {
   @Test
   void commandDoesNotBeginIfTheClientDiesBeforeItTellsTheGuard() throws Exception {
     Process process = launch();
-    Guard.start(UUID.randomUUID().toString(), launcherOf(process)).close();
+    ScriptGuard.start(UUID.randomUUID().toString(), launcherOf(process)).close();
     process.getOutputStream().close();
     process.waitFor();
     assertFalse(Files.exists(folder.resolve("began")));
@@ -49,7 +49,7 @@ class GuardTest {
   void guardThatWasPausedUsesTheLatestDeadline() throws Exception {
     BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     Process process = launch();
-    try (Guard guard = Guard.start(UUID.randomUUID().toString(), launcherOf(process))) {
+    try (ScriptGuard guard = ScriptGuard.start(UUID.randomUUID().toString(), launcherOf(process))) {
       guard.listen(events::add);
       assertEquals(
           0, new ProcessBuilder("bash", "-c", "kill -STOP " + guard.pid()).start().waitFor());
@@ -73,7 +73,7 @@ class GuardTest {
   private Event firstReport(Duration remaining) throws Exception {
     BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     Process process = launch();
-    try (Guard guard = Guard.start(UUID.randomUUID().toString(), launcherOf(process))) {
+    try (ScriptGuard guard = ScriptGuard.start(UUID.randomUUID().toString(), launcherOf(process))) {
       guard.listen(events::add);
       guard.adoptCommand();
       guard.setDeadline(() -> remaining, TTL);
@@ -95,7 +95,7 @@ class GuardTest {
     return new ProcessBuilder("bash", script, "sh", "-c", jvm, "--", "touch", began).start();
   }
 
-  private static Launcher launcherOf(Process process) throws IOException {
-    return Launcher.parse(process.inputReader(US_ASCII).readLine());
+  private static ScriptLauncher launcherOf(Process process) throws IOException {
+    return ScriptLauncher.parse(process.inputReader(US_ASCII).readLine());
   }
 }

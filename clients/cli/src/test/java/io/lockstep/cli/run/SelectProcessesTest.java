@@ -87,11 +87,11 @@ class SelectProcessesTest {
   /** The program is an argument of awk, and {@code pkill -f lockstep} must spare a scan. */
   @Test
   void programDoesNotNameLockstep() throws IOException {
-    assertFalse(Guard.script("select-processes.awk").contains("lockstep"));
+    assertFalse(ScriptGuard.script("select-processes.awk").contains("lockstep"));
   }
 
   private static String select(String commands, String input) throws Exception {
-    String program = Guard.script("select-processes.awk");
+    String program = ScriptGuard.script("select-processes.awk");
     Process awk =
         new ProcessBuilder("awk", "-v", "commands=" + commands, program)
             .redirectErrorStream(true)
