@@ -35,3 +35,17 @@ jobs:
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+          cache: maven
+      - run: packaging/try-readme

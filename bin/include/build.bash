@@ -41,7 +41,7 @@ server_is_outdated() {
 run_maven() { # run_maven MODULE PHASE ARGUMENT...
   command -v mvn > /dev/null || fail 1 "Lockstep is not built. Install Maven (mvn) and run this command again."
   # Libraries of another version must not stay on the class path.
-  [ "$2" != package ] || rm -f "$home"/{ops/target/lockstep,clients/cli/target}/lib/*.jar
+  [ "$2" != package ] || rm -f "$home"/{ops/target/lockstep,clients/cli/target}/lib/*.jar "$home"/server-jar/target/classes/META-INF/lockstep/*/*.jar
   # Shows one line for each module, and the errors.
   (cd "$home" && mvn -B -T 2 -Dassembly.skipAssembly -Dlicense.skipAddThirdParty -am -pl "$@") |
     sed -u -E 's|^\[INFO\] Building (.*[^ ]) +(\[[0-9]+/[0-9]+\])$|  \2 \1|; /\[(INFO|WARNING)\]/d' >&2 ||

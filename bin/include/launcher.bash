@@ -1,4 +1,4 @@
-# The common start of lockstep, lockstep-cli and lockstep-up. Sets `home` to the folder of the package or checkout.
+# The common start of lockstep and lockstep-cli. Sets `home` to the folder of the package or checkout.
 #
 # Unless bash has the option -p, it obeys BASH_ENV, SHELLOPTS, BASHOPTS and exported functions before the
 # first line of a script. "#!/usr/bin/env bash" cannot pass that option. So if the caller has one of these
@@ -14,8 +14,18 @@
 # shellcheck disable=SC2154 # The launcher sets self and shell_flags.
 
 # These are all commands that run before the restart.
-unset -f env exec export local read return set shopt source trap true unset
+unset -f enable env exec export local read return set shopt source trap true uname unset
 unset POSIXLY_CORRECT
+# The rest needs Linux and a newer bash than that of macOS. Only a checkout has the portable script.
+if [[ -f ${self%/*}/lockstep-portable ]]; then
+  case $(uname -s 2> /dev/null) in
+    Linux | '') ;;
+    *) exec sh "${self%/*}/lockstep-portable" "$@" ;;
+  esac
+elif ! enable mapfile 2> /dev/null; then
+  echo "lockstep: this package is for Linux: download lockstep.jar, and run 'java -jar lockstep.jar'" >&2
+  exit 1
+fi
 home=${self%/*/*} startup_file=${BASH_ENV-}
 source "$home/bin/include/environment.bash" 2> /dev/null # BASH_ENV can make a variable such as TMOUT read-only
 

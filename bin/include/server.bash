@@ -138,6 +138,17 @@ exec_server() { # exec_server COMMAND ARGUMENT...
     "${java_options[@]}" -cp "$(print_class_path "$1")" io.lockstep.ops.Main "$@"
 }
 
+# Replaces this process by the small JVM of `up`, which starts each node with bin/lockstep.
+exec_up() { # exec_up up ARGUMENT...
+  local flags=(-Xms8m -Xmx64m -XX:TieredStopAtLevel=1 -XX:-UsePerfData "-Dlockstep.launcher=$home/bin/lockstep")
+  # A package may be read-only or belong to another user, so its data goes into the current folder.
+  is_package || flags+=("-Dlockstep.up.data=$home/data" -Dlockstep.up.command=bin/lockstep)
+  set_up_server "$@"
+  fit_heap "$default_heap" 3
+  export LOCKSTEP_HEAP=${LOCKSTEP_HEAP:-${heap_size}m}
+  exec "$java" "${flags[@]}" "${locale_flags[@]}" -cp "$(print_class_path up)" io.lockstep.ops.Main "$@"
+}
+
 # Runs a command with a heap that suits it, and with the class cache if there is one.
 run_server() { # run_server COMMAND ARGUMENT...
   set_up_server "$@"

@@ -29,6 +29,11 @@
       </dependency>
       <dependency>
         <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
         <artifactId>lockstep-shedlock</artifactId>
         <version>${project.version}</version>
       </dependency>

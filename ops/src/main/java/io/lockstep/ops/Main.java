@@ -17,6 +17,7 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.Libraries;
 import io.lockstep.ops.node.LogQueue;
 import io.lockstep.ops.rehearsal.RehearseCommand;
+import io.lockstep.ops.up.UpCommand;
 import io.lockstep.settings.Secrets;
 import java.io.PrintWriter;
 import java.security.Security;
@@ -51,6 +52,10 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    if (arguments.length > 0 && arguments[0].equals("up")) {
+      List<String> options = List.of(arguments).subList(1, arguments.length);
+      UpCommand.ofProcess().ifPresent(up -> System.exit(up.run(options)));
+    }
     // Java caches the address of a host name for 30 s. Cache it for 1 s, because it may change.
     Security.setProperty("networkaddress.cache.ttl", "1");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");

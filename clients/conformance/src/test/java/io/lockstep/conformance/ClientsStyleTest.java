@@ -22,6 +22,7 @@ class ClientsStyleTest {
         "spring-boot",
         "../examples/spring-boot",
         "../parsers",
+        "../server-jar",
         "../test-support"
       })
   void sourcesKeepTheRules(String module) {

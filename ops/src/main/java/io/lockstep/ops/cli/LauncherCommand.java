@@ -10,7 +10,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * A command that the script bin/lockstep runs itself. It is declared here only for the help text.
+ * A command that needs the script bin/lockstep or the runnable jar. It is declared here only for
+ * the help text.
  */
 public abstract sealed class LauncherCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;

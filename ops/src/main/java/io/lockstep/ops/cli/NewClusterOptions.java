@@ -42,7 +42,10 @@ final class NewClusterOptions {
   @Option(names = "--above", defaultValue = "0", paramLabel = "REVISION")
   private long above;
 
-  @Option(names = "--journal", defaultValue = "chronicle", paramLabel = "KIND")
+  @Option(
+      names = "--journal",
+      defaultValue = "${sys:lockstep.defaultJournal:-chronicle}",
+      paramLabel = "KIND")
   private String journal = "chronicle";
 
   /** The values of the options; {@code out} is the output of the command. */

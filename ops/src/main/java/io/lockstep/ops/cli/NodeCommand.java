@@ -106,9 +106,9 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Option(
       names = "--journal",
-      defaultValue = "chronicle",
+      defaultValue = "${sys:lockstep.defaultJournal:-chronicle}",
       paramLabel = "KIND",
-      description = "The storage of the log: chronicle or file (default: chronicle).")
+      description = "The storage of the log: chronicle or file (default: ${DEFAULT-VALUE}).")
   private String journal = "chronicle";
 
   @Option(
@@ -169,6 +169,10 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws StartupException, InterruptedException {
+    if (!heap.isBlank() && System.getProperty("lockstep.runnableJar") != null) {
+      PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+      err.println("lockstep: warning: the jar ignores --heap: start java with -Xmx" + heap);
+    }
     if (check) {
       PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
       return StartCheck.run(toConfig(), out::println).status();

@@ -40,6 +40,8 @@ public final class Defaults implements IDefaultValueProvider {
           "LOCKSTEP_CLIENT_CONFIG",
           "LOCKSTEP_ENDPOINTS",
           "LOCKSTEP_HOLDING",
+          "LOCKSTEP_JAR",
+          "LOCKSTEP_JAVA_HOME",
           "LOCKSTEP_LOCK_NAME",
           "LOCKSTEP_LOCK_TOKEN",
           "LOCKSTEP_RUN",

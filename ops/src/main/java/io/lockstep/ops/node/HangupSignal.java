@@ -2,10 +2,6 @@ package io.lockstep.ops.node;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandleProxies;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -26,21 +22,8 @@ final class HangupSignal {
     if (hasControllingTerminal()) {
       return;
     }
-    // The JDK has no supported API for signals, and the compiler rejects a direct use of this one.
     try {
-      Class<?> signal = Class.forName("sun.misc.Signal");
-      Class<?> handler = Class.forName("sun.misc.SignalHandler");
-      MethodHandle run =
-          MethodHandles.publicLookup()
-              .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
-              .bindTo(reload);
-      signal
-          .getMethod("handle", signal, handler)
-          .invoke(
-              null,
-              signal.getConstructor(String.class).newInstance("HUP"),
-              MethodHandleProxies.asInterfaceInstance(
-                  handler, MethodHandles.dropArguments(run, 0, signal)));
+      ProcessSignals.handle("HUP", reload);
     } catch (ReflectiveOperationException unavailable) {
       LOG.warn(
           "SIGHUP stops this node, because its JVM cannot handle signals: {}",

@@ -96,6 +96,10 @@ public final class NodeProcess {
 
   private void startUp() throws StartupException, InterruptedException {
     LOG.info("{} starts with the data in {}", config.id(), config.data());
+    String system = System.getProperty("os.name");
+    if (!"Linux".equals(system)) {
+      LOG.warn("use a node on {} only for development and tests: production needs Linux", system);
+    }
     BackgroundPriority.lowerCompiler();
     RunningNode parts = NodeAssembly.assemble(config);
     running = parts;

@@ -203,7 +203,7 @@ class DefaultsTest {
     for (String script :
         List.of(
             "lockstep",
-            "lockstep-up",
+            "lockstep-portable",
             "include/server.bash",
             "include/memory.bash",
             "include/class-cache.bash")) {

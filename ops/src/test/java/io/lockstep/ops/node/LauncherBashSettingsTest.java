@@ -101,7 +101,7 @@ class LauncherBashSettingsTest {
     assertFalse(Files.readString(calls).contains("secret"));
   }
 
-  /** This command runs three launchers, one after the other. */
+  /** This command runs two launchers, one after the other. */
   @Test
   void startupFileRunsOnce() throws Exception {
     Path file = Files.writeString(directory.resolve("startup"), "echo startup");
@@ -130,10 +130,9 @@ class LauncherBashSettingsTest {
     assertTrue(run.output().contains("+ find_java"), run.output());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"bin/lockstep-cli", "bin/lockstep-up"})
-  void otherLaunchersBeginInTheSameWay(String launcher) throws IOException {
-    assertEquals(beginning("bin/lockstep"), beginning(launcher));
+  @Test
+  void bothLaunchersBeginInTheSameWay() throws IOException {
+    assertEquals(beginning("bin/lockstep"), beginning("bin/lockstep-cli"));
   }
 
   private List<String> beginning(String launcher) throws IOException {

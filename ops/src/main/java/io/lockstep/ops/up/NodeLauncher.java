@@ -1,0 +1,76 @@
+package io.lockstep.ops.up;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Starts this program again: through {@code bin/lockstep}, or from the runnable jar.
+ *
+ * @param shown the command that a user types for it
+ */
+record NodeLauncher(List<String> command, String shown, boolean isJar) {
+  /** Returns nothing if neither the script nor the jar has started this process. */
+  static Optional<NodeLauncher> ofProcess() {
+    String jar = System.getProperty("lockstep.runnableJar");
+    String script = System.getProperty("lockstep.launcher");
+    if (jar != null) {
+      String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+      return Optional.of(new NodeLauncher(jarCommand(java, jar), show(java, "-jar", jar), true));
+    }
+    return Optional.ofNullable(script)
+        .map(file -> new NodeLauncher(List.of(file), show(file), false));
+  }
+
+  private static String show(String... words) {
+    return System.getProperty("lockstep.up.command", quote(List.of(words)));
+  }
+
+  private static List<String> jarCommand(String java, String jar) {
+    String heap = System.getenv().getOrDefault("LOCKSTEP_HEAP", "").strip();
+    String options = System.getenv().getOrDefault("LOCKSTEP_JAVA_OPTS", "");
+    List<String> words = new ArrayList<>(List.of(java, "-Xmx" + (heap.isEmpty() ? "1g" : heap)));
+    words.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "--sun-misc-unsafe-memory-access=allow"));
+    Pattern.compile("\\S+").matcher(options).results().forEach(word -> words.add(word.group()));
+    words.addAll(List.of("-jar", jar));
+    return words;
+  }
+
+  /** Creates the class cache, if the script needs one, and returns the exit status. */
+  int prepare() throws IOException, InterruptedException {
+    return isJar ? 0 : builder(List.of("prepare", "--quick")).inheritIO().start().waitFor();
+  }
+
+  Process start(List<String> arguments, Path log) throws IOException {
+    ProcessBuilder builder = builder(arguments).redirectErrorStream(true);
+    Process process =
+        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+    process.getOutputStream().close();
+    return process;
+  }
+
+  private ProcessBuilder builder(List<String> arguments) {
+    ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+    builder.command().addAll(arguments);
+    if (isJar) {
+      builder.environment().remove("LOCKSTEP_HEAP"); // it has become an option of the JVM
+    }
+    return builder;
+  }
+
+  /** The line that a user can paste into a shell. */
+  String commandLine(List<String> arguments) {
+    return shown + " " + quote(arguments);
+  }
+
+  private static String quote(List<String> words) {
+    return words.stream()
+        .map(word -> word.replaceAll("[\t !\"$&'()*,;<>?\\[\\\\\\]^`{|}]", "\\\\$0"))
+        .map(word -> word.replace("\n", "'\n'"))
+        .collect(Collectors.joining(" "));
+  }
+}
