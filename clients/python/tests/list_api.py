@@ -12,6 +12,7 @@ from inspect import Parameter
 
 import lockstep
 import lockstep.aio
+import lockstep.testing
 
 PROTOCOLS = {"__bool__", "__enter__", "__exit__", "__iter__", "__len__", "__next__"}
 PROTOCOLS |= {"__aenter__", "__aexit__", "__aiter__", "__anext__", "__await__", "__call__"}
@@ -72,7 +73,11 @@ def describe_function(name: str, function: Callable[..., object]) -> Iterator[st
 if __name__ == "__main__":
     lines = {
         line
-        for prefix, package in (("", lockstep), ("aio.", lockstep.aio))
+        for prefix, package in (
+            ("", lockstep),
+            ("aio.", lockstep.aio),
+            ("testing.", lockstep.testing),
+        )
         for name in package.__all__
         for line in describe(prefix + name, getattr(package, name))
     }

@@ -1,13 +1,17 @@
 package io.lockstep.junit;
 
 import io.lockstep.client.Lockstep;
+import java.lang.reflect.Executable;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Provides parameters of the types {@link Lockstep} and {@link LockstepNode} to JUnit 5 tests.
+ * Provides parameters of the types {@link Lockstep}, {@link LockstepFaults} and {@link
+ * LockstepNode} to JUnit 5 tests.
  *
  * <pre>{@code
  * @ExtendWith(LockstepExtension.class)
@@ -23,8 +27,12 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  * <p>Each {@code Lockstep} parameter is a new client. The extension closes it after the test, or
  * after the class if a {@code BeforeAll} method or a constructor received it.
+ *
+ * <p>If a test has a {@code LockstepFaults} parameter, it can cut off the clients of that test and
+ * of its {@code BeforeEach} methods. A constructor or {@code BeforeAll} method must have that
+ * parameter beside its client.
  */
-public final class LockstepExtension implements ParameterResolver {
+public final class LockstepExtension implements ParameterResolver, AfterTestExecutionCallback {
   private static final Namespace NAMESPACE = Namespace.create(LockstepExtension.class);
 
   /** JUnit calls this constructor. */
@@ -33,7 +41,7 @@ public final class LockstepExtension implements ParameterResolver {
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
-    return type == Lockstep.class || type == LockstepNode.class;
+    return type == Lockstep.class || type == LockstepNode.class || type == LockstepFaults.class;
   }
 
   @Override
@@ -50,9 +58,38 @@ public final class LockstepExtension implements ParameterResolver {
     if (parameter.getParameter().getType() == LockstepNode.class) {
       return node;
     }
-    Lockstep client = node.connect();
+    if (parameter.getParameter().getType() == LockstepFaults.class) {
+      return faults(node, context);
+    }
+    boolean withFaults =
+        takesFaults(parameter.getDeclaringExecutable())
+            || context.getTestMethod().filter(LockstepExtension::takesFaults).isPresent()
+            || context.getStore(NAMESPACE).get(LockstepFaults.class) != null;
+    Lockstep client = withFaults ? faults(node, context).connect() : node.connect();
     context.getStore(NAMESPACE).put(client, new Resource(client));
     return client;
+  }
+
+  /** Ends the test's faults, so that its clients can clean up. */
+  @Override
+  public void afterTestExecution(ExtensionContext context) {
+    Resource faults = context.getStore(NAMESPACE).get(LockstepFaults.class, Resource.class);
+    if (faults != null) {
+      ((LockstepFaults) faults.value).reset();
+    }
+  }
+
+  private static boolean takesFaults(Executable method) {
+    return List.of(method.getParameterTypes()).contains(LockstepFaults.class);
+  }
+
+  private static LockstepFaults faults(LockstepNode node, ExtensionContext context) {
+    return (LockstepFaults)
+        context
+            .getStore(NAMESPACE)
+            .getOrComputeIfAbsent(
+                LockstepFaults.class, key -> new Resource(node.faults()), Resource.class)
+            .value;
   }
 
   /** JUnit closes it with its context: before 5.13 only through the deprecated interface. */

@@ -13,21 +13,22 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of one node for tests. The node runs as a process of its own, on free loopback ports
  * and with a temporary data directory.
  *
- * <p>The server must be installed: in the folder that the system property {@code lockstep.home} or
- * the variable {@code LOCKSTEP_HOME} names, or on the {@code PATH}. It needs Java 25, but the test
- * may run on Java 17.
+ * <p>An installed server comes first: in the folder that the system property {@code lockstep.home}
+ * or the variable {@code LOCKSTEP_HOME} names, or on the {@code PATH}. Without one, the node runs
+ * from the jar on which this library depends. It needs Java 25, but the test may run on Java 17.
+ * {@code LOCKSTEP_JAVA_HOME} names a Java for the jar if the search finds none.
  *
  * <p>If the system property {@code lockstep.stallThreshold} has a duration such as {@code 5s}, the
  * node gets it as {@code --stall-threshold}, and {@link #close} fails if the node has logged a
@@ -47,38 +48,60 @@ public final class LockstepNode implements AutoCloseable {
   private final String stallThreshold = System.getProperty("lockstep.stallThreshold", "");
   private final Path directory;
   private final String endpoint;
+  private final @Nullable String zooKeeper;
   private final Process process;
+  private final Reaper reaper;
   private final Thread shutdownHook = new Thread(this::destroy, "lockstep-node-shutdown");
 
-  private LockstepNode(Path launcher, List<String> options) throws IOException {
+  private LockstepNode(@Nullable Path launcher, List<String> options) throws IOException {
     String client;
     String peer;
     InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
     try (ServerSocket first = new ServerSocket(0, 1, loopback);
-        ServerSocket second = new ServerSocket(0, 1, loopback)) {
+        ServerSocket second = new ServerSocket(0, 1, loopback);
+        ServerSocket third = new ServerSocket(0, 1, loopback)) {
       client = "127.0.0.1:" + first.getLocalPort();
       peer = "127.0.0.1:" + second.getLocalPort();
+      zooKeeper = zooKeeperAddress(options, "127.0.0.1:" + third.getLocalPort());
     }
     endpoint = "http://" + client;
-    directory = Files.createTempDirectory("lockstep-node");
-    List<String> command = new ArrayList<>(List.of(launcher.toString(), "node", "--id=n1"));
-    command.addAll(List.of("--client=" + client, "--peer=" + peer, "--cluster=n1=" + peer));
-    command.add("--data=" + directory.resolve("data"));
-    command.addAll(options);
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile());
-    builder
-        .environment()
+    ProcessBuilder builder = new ProcessBuilder().redirectErrorStream(true);
+    Map<String, String> environment = builder.environment();
+    environment
         .keySet()
         .removeIf(name -> name.startsWith("LOCKSTEP_") && !INHERITED.contains(name));
-    builder.environment().putIfAbsent("LOCKSTEP_HEAP", "256m");
+    environment.putIfAbsent("LOCKSTEP_HEAP", "256m");
     if (!stallThreshold.isEmpty()) {
-      builder.environment().put("LOCKSTEP_STALL_THRESHOLD", stallThreshold);
+      environment.put("LOCKSTEP_STALL_THRESHOLD", stallThreshold);
     }
-    process = builder.start();
+    if (zooKeeper != null) { // An older server would refuse the option, but ignores the variable.
+      environment.put("LOCKSTEP_ZOOKEEPER", zooKeeper);
+    }
+    List<String> command = builder.command();
+    command.addAll(
+        launcher == null ? ServerJar.command(environment) : List.of(launcher.toString()));
+    directory = Files.createTempDirectory("lockstep-node");
+    command.addAll(List.of("node", "--id=n1", "--data=" + directory.resolve("data")));
+    command.addAll(List.of("--client=" + client, "--peer=" + peer, "--cluster=n1=" + peer));
+    command.addAll(options);
+    process = builder.redirectOutput(directory.resolve("log").toFile()).start();
+    try {
+      reaper = new Reaper(process, directory);
+    } catch (IOException e) {
+      process.destroyForcibly();
+      throw e;
+    }
     Runtime.getRuntime().addShutdownHook(shutdownHook);
+  }
+
+  /** The caller's own address comes first. Returns null if a file may have one. */
+  private static @Nullable String zooKeeperAddress(List<String> options, String free) {
+    List<String> words = options.stream().flatMap(word -> Stream.of(word.split("=", 2))).toList();
+    int own = words.indexOf("--zookeeper") + 1;
+    if (own > 0 && own < words.size()) {
+      return words.get(own);
+    }
+    return words.contains("--config") ? null : free;
   }
 
   /**
@@ -86,7 +109,8 @@ public final class LockstepNode implements AutoCloseable {
    *
    * @param options more options of {@code lockstep node}, such as {@code --quota-mib=16}, but not
    *     those for its id, addresses, data directory or TLS
-   * @throws IllegalStateException if the server is not installed or does not become ready
+   * @throws IllegalStateException if the server or its Java is missing, or if the node does not
+   *     become ready
    */
   public static LockstepNode start(String... options) {
     Path launcher = Installation.launcher(System.getProperty("lockstep.home"), System.getenv());
@@ -95,7 +119,8 @@ public final class LockstepNode implements AutoCloseable {
       try {
         node = new LockstepNode(launcher, List.of(options));
       } catch (IOException e) {
-        throw new UncheckedIOException("cannot run " + launcher, e);
+        throw new UncheckedIOException(
+            "cannot run " + (launcher == null ? "the jar" : launcher), e);
       }
       if (node.awaitReady()) {
         return node;
@@ -113,6 +138,28 @@ public final class LockstepNode implements AutoCloseable {
   /** Returns the URL for clients, such as {@code http://127.0.0.1:41234}. */
   public String endpoint() {
     return endpoint;
+  }
+
+  /** Returns the URL for etcd's clients. The node serves gRPC at the port of its own API. */
+  public String etcdEndpoint() {
+    return endpoint;
+  }
+
+  /**
+   * Returns the address for ZooKeeper's clients, such as {@code 127.0.0.1:41235}.
+   *
+   * @throws IllegalStateException if a file of {@code --config} decides on that address
+   */
+  public String zooKeeperConnectString() {
+    if (zooKeeper == null) {
+      throw new IllegalStateException("the node has --config: also give it --zookeeper=HOST:PORT");
+    }
+    return zooKeeper;
+  }
+
+  /** Returns new controls for faults, with a link of their own. The caller closes them. */
+  public LockstepFaults faults() {
+    return new LockstepFaults(this);
   }
 
   /** Returns a new client of this node, which the caller closes. It ignores the environment. */
@@ -158,7 +205,7 @@ public final class LockstepNode implements AutoCloseable {
     }
   }
 
-  private void removeShutdownHook() {
+  void removeShutdownHook() {
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException ignored) {
@@ -198,6 +245,7 @@ public final class LockstepNode implements AutoCloseable {
   }
 
   private void destroy() {
+    reaper.dismiss();
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly().onExit().join();
     if (!Files.exists(directory)) {

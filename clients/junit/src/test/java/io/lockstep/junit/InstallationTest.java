@@ -1,6 +1,7 @@
 package io.lockstep.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,10 +43,23 @@ class InstallationTest {
   @Test
   void missingServerIsReportedWithTheRemedy() {
     String message =
-        assertThrows(IllegalStateException.class, () -> Installation.launcher(null, Map.of()))
+        assertThrows(
+                IllegalStateException.class,
+                () -> ServerJar.find(ClassLoader.getPlatformClassLoader()))
             .getMessage();
 
     assertTrue(message.contains("install it, or set LOCKSTEP_HOME"), message);
+  }
+
+  @Test
+  void commandLineOnThePathIsNoServer() throws IOException {
+    Path launcher = install("a");
+    Map<String, String> environment = Map.of("PATH", launcher.getParent().toString());
+    Files.createDirectories(top.resolve("a/lib/cli"));
+    assertNull(Installation.launcher(null, environment));
+
+    Files.createFile(launcher.resolveSibling("lockstep-cli"));
+    assertEquals(launcher, Installation.launcher(null, environment));
   }
 
   private Path install(String name) throws IOException {

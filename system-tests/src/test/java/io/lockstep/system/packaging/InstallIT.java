@@ -200,6 +200,7 @@ class InstallIT {
     "lockstep-flink, io.lockstep.flink",
     "lockstep-spark, io.lockstep.spark",
     "lockstep-junit, io.lockstep.junit",
+    "lockstep-server, io.lockstep.server",
     "lockstep-shedlock, io.lockstep.shedlock",
     "lockstep-spring-integration, io.lockstep.spring.integration",
     "lockstep-spring-boot-starter, io.lockstep.spring.boot"
@@ -285,6 +286,57 @@ class InstallIT {
   }
 
   @Test
+  void mavenProjectWithOneDependencyLosesALockOnJava17() throws Exception {
+    createProjectWithTheTestKit();
+    user.set("MAVEN_HOME", System.getProperty("lockstep.mavenHome"));
+    user.set("MAVEN_OPTS", QUICK_JVM + " -Duser.home=" + home).set("OLD", Program.java17());
+
+    String output = user.run("\"$MAVEN_HOME/bin/mvn\" -B -f project test -Djvm=\"$OLD/bin/java\"");
+
+    assertTrue(output.contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0"), output);
+    output.lines().filter(line -> line.contains("in BackupTest")).forEach(System.out::println);
+  }
+
+  @Test
+  void gradleProjectWithOneDependencyLosesALock() throws Exception {
+    Program.assumeInstalled(GRADLE);
+    createProjectWithTheTestKit();
+    user.set("GRADLE", GRADLE).set("GRADLE_USER_HOME", home.resolve(".gradle"));
+
+    user.run("\"$GRADLE\" --no-daemon --quiet --project-dir project test");
+
+    assertTrue(Files.exists(home.resolve("project/build/test-results/test/TEST-BackupTest.xml")));
+  }
+
+  @Test
+  void pytestProjectWithTheWheelAndTheJarLosesALock() throws Exception {
+    Tools.require("pytest-3", "python3-pytest");
+    Files.writeString(home.resolve("test_backup.py"), testOfTheManual("python"));
+    String script =
+        """
+        "$PYTHON" -m pip install -q --no-index --target site "$DIST"/*.whl
+        PYTHONPATH=site LOCKSTEP_JAR=$DIST/lockstep.jar pytest-3 --durations=2 test_backup.py
+        """;
+
+    String output = user.set("PYTHON", Python.interpreter()).set("JAVA_HOME", JDK).run(script);
+
+    assertTrue(output.contains("1 passed"), output);
+    System.out.println(output);
+  }
+
+  private void createProjectWithTheTestKit() throws Exception {
+    createProject("test-kit");
+    user.run("rm -r project/src/main; [ -z \"$(command -v lockstep)\" ]");
+    Files.writeString(
+        home.resolve("project/src/test/java/BackupTest.java"), testOfTheManual("java"));
+  }
+
+  private static String testOfTheManual(String language) {
+    String page = Checkout.read("docs/how-to/test-your-service.md");
+    return page.split("```" + language + "\n", 2)[1].split("```", 2)[0];
+  }
+
+  @Test
   void twineAcceptsTheWheelAndTheSdist() throws Exception {
     Program.assumeInstalled(TOOLS.resolve("twine"));
     String output = user.run(TOOLS + "/twine check --strict \"$DIST\"/lockstep_client-*");
@@ -307,7 +359,7 @@ class InstallIT {
         done
         """;
     String verified = user.set("TOP", TOP).set("JAVA_HOME", JDK).run(script);
-    assertEquals(1 + 1 + 7 * 4, verified.lines().count(), verified);
+    assertEquals(1 + 1 + 8 * 4, verified.lines().count(), verified);
   }
 
   private TestNodeProcess startNode() throws IOException {

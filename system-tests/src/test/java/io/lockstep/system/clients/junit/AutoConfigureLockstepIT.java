@@ -1,0 +1,59 @@
+package io.lockstep.system.clients.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.lockstep.client.Grant;
+import io.lockstep.client.Lockstep;
+import io.lockstep.junit.AutoConfigureLockstep;
+import io.lockstep.junit.LockstepFaults;
+import io.lockstep.junit.LockstepNode;
+import io.lockstep.spring.boot.LockstepAutoConfiguration;
+import io.lockstep.system.harness.Program;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.TestContextManager;
+
+/** Makes the calls of Spring's extension itself, because that extension needs JUnit 6. */
+class AutoConfigureLockstepIT {
+  @SpringBootTest(
+      classes = LockstepAutoConfiguration.class,
+      properties = {"lockstep.endpoints=https://127.0.0.1:1", "lockstep.certs=missing"})
+  @AutoConfigureLockstep
+  @DirtiesContext
+  static class Shop {
+    @Autowired Lockstep client;
+    @Autowired LockstepNode node;
+    @Autowired LockstepFaults faults;
+
+    @Value("${lockstep-test.zookeeper}")
+    String zooKeeper;
+  }
+
+  @Test
+  void faultsReachTheClientOfTheApplicationAndEndWithTheTest(TestInfo test) throws Exception {
+    var spring = new TestContextManager(Shop.class);
+    Shop shop = new Shop();
+    spring.prepareTestInstance(shop);
+    try {
+      assertEquals(shop.faults.zooKeeperConnectString(), shop.zooKeeper);
+      Grant grant = shop.client.lock("job").ttl(Duration.ofSeconds(2)).acquire(Program.BOUND);
+      shop.faults.cutOff();
+      Program.until("doubt", () -> !grant.isHeld());
+      shop.faults.rivalHolds("job");
+
+      spring.afterTestExecution(shop, test.getTestMethod().orElseThrow(), null);
+
+      shop.client.lock("job").tryAcquire().orElseThrow().close();
+    } finally {
+      spring.afterTestClass();
+    }
+    assertThrows(UncheckedIOException.class, shop.node::log, "the node ends with its context");
+  }
+}

@@ -1,0 +1,43 @@
+package io.lockstep.system.clients.python;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.system.harness.Program;
+import io.lockstep.system.harness.Tools;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the fixtures of the Python client with an installed server. */
+class PytestIT {
+  @TempDir Path folder;
+
+  @Test
+  void testsOfTheFixturesPass() throws Exception {
+    pytest(Python.CLIENT.resolve("tests/with_pytest.py"));
+  }
+
+  @Test
+  void runWithoutTheFixturesDoesNotImportTheClient() throws Exception {
+    String test =
+        """
+        import sys
+        def test_modules():
+            assert [name for name in sys.modules if "lockstep" in name] == ["lockstep_pytest"]
+        """;
+    pytest(Files.writeString(folder.resolve("test_other.py"), test));
+  }
+
+  private void pytest(Path file) throws Exception {
+    Tools.require("pytest-3", "python3-pytest");
+    List<String> variables =
+        List.of(
+            "LOCKSTEP_JAR=", "LOCKSTEP_HOME=" + Python.HOME, "PYTEST_DISABLE_PLUGIN_AUTOLOAD=1");
+    String[] arguments = {"-Werror", "-plockstep_pytest", "-pno:cacheprovider", file.toString()};
+    try (Program run = Python.start(Path.of("/usr/bin/pytest-3"), folder, variables, arguments)) {
+      assertTrue(run.ok().contains(" passed"), run.output());
+    }
+  }
+}
