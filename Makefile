@@ -1,5 +1,5 @@
 # Shortcuts for common commands. The POM defines the build, and `mvn verify` and .ci/run run the tests.
-.PHONY: help one build lint format sim release
+.PHONY: help one build lint format sim docs release
 
 build: ## compile and package without tests
 	mvn -B -DskipTests package
@@ -18,6 +18,9 @@ format: ## rewrite every Java file with google-java-format
 
 sim: ## the simulator: SEED=7 for one traced run, SEEDS=1..2000 for many
 	bin/lockstep-sim
+
+docs: ## build the manual as a site in target/site; needs micromamba
+	packaging/site/build
 
 release: ## write the packages of the last commit to dist/; GPG_KEY=ID signs them
 	packaging/release
