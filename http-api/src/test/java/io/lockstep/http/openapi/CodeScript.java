@@ -115,6 +115,8 @@ final class CodeScript {
     waitForItself("/v1/locks:acquire", "\"names\":[\"self1\",\"self2\"],");
     for (String report : List.of("problems", "top", "timeline")) {
       expectSuccess("GET", "/v1/lock-reports/" + report, "");
+      String future = "/v1/lock-reports/" + report + "?min_revision=99999";
+      expectProblem("revision-not-reached", "GET", future, "", "Request-Timeout: 100ms");
     }
     expectSuccess("GET", "/v1/changes/?prefix&kind=lock", "");
   }

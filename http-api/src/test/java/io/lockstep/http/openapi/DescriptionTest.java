@@ -253,7 +253,7 @@ class DescriptionTest {
   /** Returns the paths that the router serves. */
   private static Set<String> paths() throws Exception {
     Set<String> paths = new TreeSet<>();
-    String service = Files.readString(SOURCES.resolve("HttpService.java"));
+    String service = Files.readString(SOURCES.resolve("RouteTable.java"));
     for (MatchResult match : SERVED_PATH.matcher(service).results().toList()) {
       if (match.group(1) != null) {
         paths.add(match.group(1));

@@ -264,6 +264,7 @@ class ReleasedDataTest {
         new ZooKeeperPort(
             Address.parse("127.0.0.1:" + Ports.free()),
             new SessionTimeouts(SessionTimeouts.DEFAULT.minMillis(), TeamTree.DAY_MILLIS)),
-        null);
+        null,
+        List.of());
   }
 }
