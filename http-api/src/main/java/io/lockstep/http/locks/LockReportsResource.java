@@ -21,38 +21,39 @@ import java.util.function.Consumer;
  * client may read.
  */
 public final class LockReportsResource implements Resource {
-  private static final String PROBLEMS = "/v1/lock-reports/problems";
-  private static final String TOP = "/v1/lock-reports/top";
-  private static final String TIMELINE = "/v1/lock-reports/timeline";
+  private static final String PROBLEMS = "GET /v1/lock-reports/problems";
+  private static final String TOP = "GET /v1/lock-reports/top";
+  private static final String TIMELINE = "GET /v1/lock-reports/timeline";
   private static final int LIMIT_DEFAULT = 20;
   private static final int LIMIT_MAX = 100;
   private static final long PERIOD_MILLIS_DEFAULT = 3_600_000;
 
-  private final String path;
+  private final String route;
   private final Coordinator coordinator;
   private final Reads reads;
 
-  private LockReportsResource(String path, Coordinator coordinator, Reads reads) {
-    this.path = path;
+  private LockReportsResource(String route, Coordinator coordinator, Reads reads) {
+    this.route = route;
     this.coordinator = coordinator;
     this.reads = reads;
   }
 
   public static void addTo(Router router, Coordinator coordinator, Reads reads) {
-    for (String path : List.of(PROBLEMS, TOP, TIMELINE)) {
-      router.exact(path, new LockReportsResource(path, coordinator, reads));
+    for (String route : List.of(PROBLEMS, TOP, TIMELINE)) {
+      router.exact(
+          route.substring(route.indexOf('/')), new LockReportsResource(route, coordinator, reads));
     }
   }
 
   @Override
   public void serve(Exchange exchange) {
     AcceptHeader.json(exchange);
-    exchange.route("GET " + path);
+    exchange.route(route);
     AllowedMethods.readOnly(exchange);
     Query query = exchange.query();
     int limit = (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);
     Consumer<KvView> report =
-        path.equals(PROBLEMS) ? problems(exchange, limit) : spans(exchange, limit);
+        route.equals(PROBLEMS) ? problems(exchange, limit) : spans(exchange, limit);
     Consistency consistency = Consistency.of(query);
     query.finish();
     reads.readOwn(exchange, consistency, (_, view) -> report.accept(view));
@@ -67,7 +68,7 @@ public final class LockReportsResource implements Resource {
     Query query = exchange.query();
     ReportScope scope = ReportScope.of(query, LockKind.LOCK);
     long now = coordinator.wallMillis();
-    long until = path.equals(TIMELINE) ? TimeParameters.of(query, "until_time", now) : 0;
+    long until = route.equals(TIMELINE) ? TimeParameters.of(query, "until_time", now) : 0;
     long given = TimeParameters.of(query, "since_time", now);
     long since = given != 0 ? given : (until == 0 ? now : until) - PERIOD_MILLIS_DEFAULT;
     if (until != 0 && until <= since) {
@@ -76,7 +77,7 @@ public final class LockReportsResource implements Resource {
     return view -> {
       LockProblems.requireTimes(view.level());
       SpanScan.Report report =
-          path.equals(TOP)
+          route.equals(TOP)
               ? new WaitRanking(since, limit)
               : new Timeline(since, until == 0 ? SpanScan.nowMillis(view) : until, limit);
       new SpanScan(exchange, view, scope, since, report).run();
