@@ -178,6 +178,8 @@ public class ReferenceExamplesIT {
       pages =
           files
               .filter(file -> file.toString().endsWith(".md"))
+              // These examples are whole classes. InstallIT runs one in a project of its own.
+              .filter(file -> !file.endsWith("test-your-service.md"))
               .sorted()
               .sorted(Comparator.comparing(page -> page.endsWith("java-client.md")))
               .toList();
