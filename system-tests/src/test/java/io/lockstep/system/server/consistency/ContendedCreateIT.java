@@ -167,6 +167,8 @@ class ContendedCreateIT {
       assertEquals(0, asked.get(30, TimeUnit.SECONDS).status());
     }
     for (TestNodeProcess node : cluster.local.except(leader)) {
+      // The read waits for the next leader. A write could go to the dead one, and end unknown.
+      assertEquals("mine", Kv.at(node).get("seat/12B").text("value"));
       assertEquals(412, theirs.again(node).status(), "another's does not win");
       assertTrue(mine.replay(node).startsWith("201 "), "the winner's does");
     }
