@@ -367,7 +367,11 @@ public final class JsonBody {
    */
   public @Nullable Bytes bytes(String name, String encodedName) {
     String text = text(name);
-    String encoded = text(encodedName);
+    if (text == null && node.get(encodedName) instanceof BinaryNode decoded) {
+      knownNames.add(encodedName);
+      return Bytes.wrap(decoded.binaryValue());
+    }
+    String encoded = node.get(encodedName) instanceof BinaryNode ? "" : text(encodedName);
     if (encoded == null) {
       return text == null ? null : Bytes.utf8(text);
     }
@@ -381,6 +385,21 @@ public final class JsonBody {
     } catch (IllegalArgumentException e) {
       throw refuse(encodedName, "is not base64");
     }
+  }
+
+  /** Decodes the fields with this name, at any depth, so that {@link #bytes} is quick. */
+  public JsonBody decodeAhead(String encodedName) {
+    for (JsonNode parent : node.findParents(encodedName)) {
+      JsonNode field = parent.path(encodedName);
+      try {
+        if (field.isTextual()) {
+          ((ObjectNode) parent).put(encodedName, Base64Text.decode(field.textValue()).toArray());
+        }
+      } catch (IllegalArgumentException e) {
+        break; // The reader of this field reports it, with its path.
+      }
+    }
+    return this;
   }
 
   /** The whole body as it was sent. */

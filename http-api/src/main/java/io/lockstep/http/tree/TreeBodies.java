@@ -27,7 +27,32 @@ record TreeBodies(Coordinator coordinator) {
     exchange.body(
         exchange.loop().options().sizes().bodyBytesMax() + extra,
         ProblemCode.BODY_TOO_LARGE,
-        body -> then.accept(JsonBody.parse(body)));
+        body -> parse(exchange, body, then));
+  }
+
+  /**
+   * A body above the general limit would hold the event loop for too long, so a worker parses it.
+   */
+  private static void parse(Exchange exchange, Bytes body, Consumer<JsonBody> then) {
+    if (body.length() <= exchange.loop().options().sizes().bodyBytesMax()) {
+      then.accept(JsonBody.parse(body));
+      return;
+    }
+    exchange
+        .loop()
+        .context()
+        .executeBlocking(() -> JsonBody.parse(body).decodeAhead("data_base64"))
+        .onComplete(
+            parsed ->
+                exchange.runOnLoop(
+                    () -> {
+                      if (parsed.failed()) {
+                        throw parsed.cause() instanceof ProblemException problem
+                            ? problem
+                            : new IllegalStateException(parsed.cause());
+                      }
+                      then.accept(parsed.result());
+                    }));
   }
 
   /** The field {@code data} or {@code data_base64}; null if both are absent. */
