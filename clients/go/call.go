@@ -28,6 +28,7 @@ type call struct {
 	isUpkeep   bool          // It renews or releases.
 	isStream   bool          // The caller reads the body.
 	limit      time.Duration // replaces the timeouts of both the call and an attempt
+	grantEnd   time.Duration // the deadline of the grant that it releases
 
 	content      []byte
 	key          string
@@ -44,6 +45,13 @@ func (k *call) outcome() Outcome {
 		return Unknown
 	}
 	return NotApplied
+}
+
+func (k *call) attemptLimit(timeout, now time.Duration) time.Duration {
+	if k.grantEnd != 0 && now < k.grantEnd { // A silent node must leave time for the others.
+		timeout = min(timeout, k.grantEnd-now)
+	}
+	return cmp.Or(k.limit, timeout/3)
 }
 
 func (c *Client) send(ctx context.Context, k *call) (response *Response, err error) {
@@ -92,7 +100,7 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 			break
 		}
 		c.refreshCredentials(time.Second)
-		response, err := c.attempt(ctx, k, cmp.Or(k.limit, timeout/3), end-c.now())
+		response, err := c.attempt(ctx, k, k.attemptLimit(timeout, c.now()), end-c.now())
 		if err == nil {
 			return response, nil
 		}
@@ -100,6 +108,11 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 		if isRefusal {
 			k.lastRefusal = refusal
 		} else if ctx.Err() != nil {
+			// Otherwise callers with short deadlines would never leave a silent node.
+			if ctx.Err() == context.DeadlineExceeded && k.Wait == 0 {
+				c.routes.failOver(k.route)
+				c.routes.discardIdle()
+			}
 			break
 		}
 		k.failures[k.route] = err

@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"lockstep.invalid/lockstep/clients/go/internal/config"
 )
 
 // If net/http repeated the request, the client would see only the refusal.
@@ -99,4 +101,30 @@ func TestNestedWaitNamesItsGrantAndEndsAtADeadlock(t *testing.T) {
 		}
 		return nil
 	}), nil)
+}
+
+func TestCallersDeadlineLeavesASilentNodeExceptInALongPoll(t *testing.T) {
+	silent := mockURL(t, func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v1/silent" {
+			<-r.Context().Done()
+		}
+	})
+	other := mockURL(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "other") })
+	for wait, want := range map[time.Duration]string{0: "other", time.Minute: ""} {
+		c := clientOf(t, silent+","+other, WithTimeout(time.Hour))
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		wantError(t, errorOf(c.Do(ctx, Request{Path: "/v1/silent", Wait: wait})), context.DeadlineExceeded)
+		wantEqual(t, string(must(c.Do(t.Context(), Request{Path: "/v1/name"})).Body), want)
+	}
+}
+
+func TestReleaseAttemptGetsAThirdOfTheGrantsTime(t *testing.T) {
+	var limit atomic.Value
+	c := onMock(t, func(w http.ResponseWriter, r *http.Request) {
+		limit.Store(r.Header.Get("Request-Timeout"))
+		fmt.Fprint(w, `{"lease":"l","expires_in_ms":30000,"renew_after_ms":10000}`)
+	}, WithTimeout(time.Hour), func(c *config.Config) { c.Now = func() time.Duration { return 0 } })
+	wantError(t, c.WithLock(t.Context(), "name", noWork), nil)
+	wantEqual(t, limit.Load(), "10000ms")
 }

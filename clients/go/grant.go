@@ -66,7 +66,8 @@ func (g *Grant) release() error {
 		a.abandon(g.lease) // The cluster may count it as held for a little longer.
 		return state
 	}
-	_, err := a.client.send(context.Background(), &call{Request: a.release(g.lease), repeatable: true, isUpkeep: true})
+	release := &call{Request: a.release(g.lease), repeatable: true, isUpkeep: true, grantEnd: g.keeper.times().deadline}
+	_, err := a.client.send(context.Background(), release)
 	if err != nil || a.queued {
 		a.abandon(g.lease)
 	}

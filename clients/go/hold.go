@@ -22,6 +22,7 @@ func TTL(ttl time.Duration) GrantOption {
 
 // MaxWait limits the wait, but not the work. The call then fails with [ErrBusy].
 // With 0 it tries once. By default it waits until its context ends.
+// Each request keeps its timeout, so in an outage the call can end later.
 func MaxWait(wait time.Duration) GrantOption {
 	return func(a *acquisition) { a.wait = wait }
 }

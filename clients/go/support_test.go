@@ -27,12 +27,16 @@ func onNode(t *testing.T, options ...Option) (*Client, context.Context, string) 
 }
 
 func onMock(t *testing.T, handler http.HandlerFunc, options ...Option) *Client {
+	return clientOf(t, mockURL(t, handler), options...)
+}
+
+func mockURL(t *testing.T, handler http.HandlerFunc) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Lockstep-Node", "mock")
 		handler(w, r)
 	}))
 	t.Cleanup(server.Close)
-	return clientOf(t, server.URL, options...)
+	return server.URL
 }
 
 func noWork(context.Context, *Grant) error { return nil }

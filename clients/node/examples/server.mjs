@@ -12,11 +12,14 @@ for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => stop.abort())
 await client.withLock("server", { ttlMs: 10_000, signal: stop.signal }, async (grant) => {
   const server = createServer(async (request, response) => {
     try {
+      grant.signal.throwIfAborted(); // An open connection can still bring a new request.
       await client.kv.put("server/last", await buffer(request), { ifHeld: grant });
-      response.end();
     } catch (error) {
-      response.writeHead(503).end(error.message);
+      console.error(error.message);
+      response.statusCode = 503;
     }
+    if (grant.signal.aborted) response.setHeader("Connection", "close");
+    response.end();
   });
   grant.lost.addEventListener("abort", () => server.closeAllConnections());
   await once(server.listen(process.env.PORT ?? 0, "127.0.0.1"), "listening");

@@ -5,7 +5,7 @@ import { isData, toBytes } from "./encoding.js";
 import { amend, LockstepError, messageOf, throwIfStopped, type Outcome } from "./errors.js";
 import { toJson } from "./json.js";
 import { describeRoute, type Route } from "./routes.js";
-import { jitter, Scope, sleep, type Waiting } from "./signals.js";
+import { hasTimedOut, jitter, Scope, sleep, type Waiting } from "./signals.js";
 import type { Transport } from "./transport.js";
 import type { RequestOptions } from "./types.js";
 
@@ -26,6 +26,8 @@ export interface Request extends RequestOptions, Waiting {
   purpose?: "upkeep" | "clean-up";
   /** Replaces the timeouts of both the call and an attempt. */
   limitMs?: number;
+  /** The deadline of the grant that it releases. */
+  grantEnd?: number;
   stream?: boolean;
 }
 
@@ -109,8 +111,10 @@ export class Call {
       const lastStart = end - Math.min(this.#timeoutMs / 10, 1000);
       if (now >= lastStart) break;
       transport.refreshCredentials(this.#logins ? 0 : 1000);
+      const { grantEnd = now } = this.request;
       const limit = Math.min(
         this.request.limitMs ?? this.#timeoutMs / 3,
+        now < grantEnd ? (grantEnd - now) / 3 : Infinity, // This leaves time for other nodes.
         end - now,
         ATTEMPT_MAX_MS,
       );
@@ -136,6 +140,11 @@ export class Call {
     const { routes, cluster, settings } = this.transport;
     const refusal = error instanceof LockstepError ? error : undefined;
     this.#maybeApplied ||= sentAt !== undefined && refusal?.outcome !== "not_applied";
+    // Otherwise callers with short deadlines would never leave a silent node.
+    if (!refusal && !this.#message.waitMs && hasTimedOut(this.#message.signal)) {
+      routes.failOver(route);
+      this.transport.discardIdle();
+    }
     throwIfStopped(this.#message.signal, this.outcome);
     this.#failures.set(describeRoute(route), error);
     this.#lastRefusal = refusal ?? this.#lastRefusal;

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { isGeneratorObject } from "node:util/types";
 import { Acquisition } from "./acquisition.js";
 import { send } from "./call.js";
-import { amend, hasEnded, LockstepError, lostError } from "./errors.js";
+import { amend, hasCode, hasEnded, LockstepError, lostError } from "./errors.js";
 import { Keeper } from "./keeper.js";
 import { onAbort, Scope } from "./signals.js";
 import type { Target } from "./target.js";
@@ -56,7 +56,12 @@ export async function hold<T>(
     keeper.stop();
     scope.abort(keeper.trouble()); // This stops tasks that the work has not awaited.
     const failure = await release(acquisition, grant);
-    if (result.status === "rejected") throw result.reason;
+    if (result.status === "rejected") {
+      const cause: unknown = result.reason;
+      throw failure && failure !== cause && hasCode(failure, "grant-lost")
+        ? amend(failure, { cause })
+        : cause;
+    }
     if (failure) throw failure;
     return result.value;
   } finally {
@@ -93,12 +98,13 @@ async function run<T>(work: Work<T>, grant: Grant): Promise<T> {
   throw new TypeError("A generator would run after the release. Give an async function.");
 }
 
-/** Returns the failure, which must not replace an exception of the work. */
-async function release(acquisition: Acquisition, grant: Grant): Promise<Error | undefined> {
+/** Returns the failure, because only a loss outranks an exception of the work. */
+async function release(acquisition: Acquisition, grant: Grant): Promise<LockstepError | undefined> {
   const { transport, target } = acquisition;
   try {
     grant.lost.throwIfAborted();
-    await send(transport, target.release(grant.lease));
+    const grantEnd = detailsOf(grant).keeper.lease.deadline;
+    await send(transport, { ...target.release(grant.lease), grantEnd });
     if (acquisition.queued) await acquisition.abandon(grant.lease);
     return undefined;
   } catch (thrown) {

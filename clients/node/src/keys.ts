@@ -78,7 +78,20 @@ export function keysOf(transport: Transport): Keys {
   };
 }
 
+/** A condition such as `missing?.modRevision` must not turn into an unconditional write. */
+function checkConditions(options: WriteOptions): void {
+  for (const [name, remedy] of [
+    ["ifHeld", "a grant"],
+    ["ifRevision", "a revision (0 for a missing key)"],
+  ] as const) {
+    if (name in options && [options[name] ?? []].flat().length === 0) {
+      throw new TypeError(`${name} is empty. Give ${remedy}, or omit the option.`);
+    }
+  }
+}
+
 async function write(transport: Transport, request: Request, options: WriteOptions) {
+  checkConditions(options);
   const { ifHeld = [], ifRevision, signal } = options;
   const guards = [ifHeld].flat().map(detailsOf);
   const headers = { "if-lock": guards.map(({ guard }) => guard).join(",") || undefined };

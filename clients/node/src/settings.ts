@@ -1,5 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { hostname } from "node:os";
+import { inspect } from "node:util";
 import { checkOptions, checkRange } from "./arguments.js";
 import { systemClock, type Clock } from "./clock.js";
 import { Credentials } from "./credentials.js";
@@ -39,7 +40,7 @@ export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<Syste
     token = options.tokenFile ? undefined : variable("LOCKSTEP_AUTH_TOKEN"),
     tokenFile = token ? undefined : variable("LOCKSTEP_AUTH_TOKEN_FILE"),
     owner = `${process.pid}@${hostname()}`,
-    onWarning = (message: string) => process.emitWarning(message, "LockstepWarning"),
+    onWarning = emitWarning,
   } = options;
   if (token && tokenFile) throw new TypeError("token and tokenFile are both set. Give only one.");
   if (Buffer.byteLength(owner) > 256)
@@ -50,12 +51,21 @@ export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<Syste
     credentials: new Credentials(token, tokenFile, certificates),
     timeoutMs: checkRange("timeoutMs", options.timeoutMs ?? 10_000, 100, 86_400_000),
     owner,
-    // An exception of the program's callback must not end a renewal.
-    warn: (message) => queueMicrotask(() => onWarning(message)),
+    // An exception of the program's callback must end neither a renewal nor the process.
+    warn: (message) =>
+      void Promise.resolve(message)
+        .then(onWarning)
+        .catch((error: unknown) =>
+          emitWarning(`${message} onWarning has failed: ${inspect(error)}`),
+        ),
     now: systemClock(),
     lookUp: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
     ...options[SYSTEM],
   };
+}
+
+function emitWarning(message: string): void {
+  process.emitWarning(message, "LockstepWarning");
 }
 
 function variable(name: string): string | undefined {

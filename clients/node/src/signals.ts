@@ -32,6 +32,10 @@ export class Scope extends AbortController {
   }
 }
 
+export function hasTimedOut(signal: AbortSignal | undefined): boolean {
+  return (signal?.reason as Partial<Error> | undefined)?.name === "TimeoutError";
+}
+
 export interface Waiting {
   signal?: AbortSignal;
   /** The wait does not keep the process alive. */

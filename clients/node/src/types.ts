@@ -24,7 +24,7 @@ export interface CallOptions {
 }
 
 export interface GrantOptions {
-  /** Ends the wait, or later aborts `grant.signal`. */
+  /** Ends the wait, or later aborts `grant.signal`. In a nested call, give the outer grant's. */
   signal?: AbortSignal;
   /** The grant of a dead program ends after this time: 1 s to 24 h, and 15 s by default. */
   ttlMs?: number;

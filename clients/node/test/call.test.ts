@@ -3,7 +3,7 @@ import { AsyncResource } from "node:async_hooks";
 import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { promisify } from "node:util";
-import { connect, endpoints, mock, noWork, onNode } from "./support.js";
+import { connect, endpoints, mock, mockEndpoint, noWork, onNode } from "./support.js";
 
 test("tokens, revisions and ids beyond 2^53 stay exact", async (t) => {
   const large = 2n ** 53n + 1n;
@@ -50,6 +50,10 @@ test("misuse sends nothing", async (t) => {
   const client = await mock(t, () => assert.fail("a request has arrived"));
   await assert.rejects(client.kv.put("k", "", { ifheld: 1 } as never), /ifheld is unknown/);
   await assert.rejects(client.kv.put("k", "", { ifHeld: {} as never }), /no grant/);
+  for (const empty of [{ ifHeld: undefined }, { ifHeld: [] }, { ifRevision: undefined }]) {
+    await assert.rejects(client.kv.put("k", "", empty), /TypeError.*is empty/);
+    await assert.rejects(client.kv.delete("k", empty), /TypeError.*is empty/);
+  }
   await assert.rejects(client.kv.put("k", 5 as never), TypeError);
   await assert.rejects(client.withLock("a", {} as never), /work is missing/);
   await assert.rejects(client.withLock("a", 30 as never, noWork), /no object/);
@@ -96,4 +100,20 @@ test("only a nested wait names the grant, and a deadlock ends it", async (t) => 
   const independent = AsyncResource.bind(inner);
   await assert.rejects(client.withLock("outer", inner), { code: "deadlock", message: "l:7" });
   await assert.rejects(client.withLock("outer", independent), { code: "deadlock", message: "" });
+});
+
+test("a caller's deadline leaves a silent node, except in a long poll", async (t) => {
+  const endpoints = [
+    await mockEndpoint(t, ({ url }, response) => url === "/v1/silent" || response.end("1")),
+    await mockEndpoint(t, (_, response) => response.end("2")),
+  ];
+  const [client] = connect(t, { endpoints, timeoutMs: 600_000 });
+  for (const [waitMs, node] of [
+    [60_000, 1],
+    [0, 2],
+  ]) {
+    const options = { waitMs, signal: AbortSignal.timeout(50) };
+    await assert.rejects(client.request("GET", "/v1/silent", options), { code: "cancelled" });
+    assert.equal((await client.request("GET", "/v1/name")).json(), node);
+  }
 });

@@ -69,7 +69,10 @@ export class Task {
     try {
       if (command.kind !== "counter") await this.#hold(command, block);
       else Object.assign(result, await this.client.add(command.name, 1, this.#interrupts.signal));
-    } catch (error) {
+    } catch (thrown) {
+      // After a loss, the exception of the block is the cause.
+      const error =
+        describe(thrown).error === "grant-lost" ? ((thrown as Error).cause ?? thrown) : thrown;
       Object.assign(result, describe(error));
       if (error === OWN_FAILURE) result.caught.push("exception");
       // A cancelled call must give the program its own reason.

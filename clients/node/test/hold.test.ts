@@ -3,7 +3,7 @@ import { getEventListeners } from "node:events";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import type { Grant } from "../src/index.js";
-import { connect, noWork, onNode } from "./support.js";
+import { connect, GRANTED, mock, mockEndpoint, noWork, onNode } from "./support.js";
 
 test("an exception passes unchanged, and releases the lock", onNode, async (t) => {
   const [client, name] = connect(t);
@@ -105,4 +105,42 @@ test("the cluster ends a wait for the caller's own lock", onNode, async (t) => {
   const [client, name] = connect(t);
   const inner = () => client.withLock(name, { failOnDeadlock: true, waitMs: 60_000 }, noWork);
   await assert.rejects(client.withLock(name, inner), { code: "deadlock" });
+});
+
+test("only a loss outranks an exception, and has it as its cause", async (t) => {
+  const cause = new Error("own");
+  for (const code of ["grant-lost", "forbidden"]) {
+    const client = await mock(t, ({ url }, response) => {
+      if (url?.endsWith(":release")) response.writeHead(410).end(JSON.stringify({ code }));
+      else response.end(GRANTED);
+    });
+    const holding = client.withLock("a", () => Promise.reject(cause));
+    await assert.rejects(holding, code === "grant-lost" ? { code, cause } : cause);
+  }
+});
+
+test("a release attempt gets a third of the grant's time", async (t) => {
+  let limitMs = Infinity;
+  const endpoints = await mockEndpoint(t, ({ headers }, response) => {
+    limitMs = parseInt(String(headers["request-timeout"]));
+    response.end(GRANTED);
+  });
+  await connect(t, { endpoints, timeoutMs: 600_000 })[0].withLock("a", noWork);
+  assert.ok(limitMs <= 30_000, String(limitMs));
+});
+
+test("a nested call with the outer signal stops with the outer grant", async (t) => {
+  const client = await mock(t, ({ method }, response) => {
+    if (method === "PUT") response.writeHead(412).end('{"code":"stale-token"}');
+    else response.end(GRANTED);
+  });
+  let reason: unknown;
+  const holding = client.withLock("a", (outer) =>
+    client.withLock("b", { signal: outer.signal }, async (inner) => {
+      await assert.rejects(client.kv.put("k", "", { ifHeld: outer }));
+      reason = inner.signal.reason;
+    }),
+  );
+  await assert.rejects(holding, { code: "grant-lost" });
+  assert.match(String(reason), /"a" is lost/);
 });

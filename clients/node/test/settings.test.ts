@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -30,5 +31,16 @@ test("a token file is read in each format, and survives an empty one", (t) => {
     writeFileSync(file, "");
     assert.throws(() => credentials.read(), /Give only the token/);
     assert.equal(credentials.token, "ab");
+  }
+});
+
+test("an onWarning that throws or rejects gives a warning of the process", async () => {
+  const callbacks: (() => unknown)[] = [
+    () => assert.fail("own"),
+    () => Promise.reject(new Error("own")),
+  ];
+  for (const onWarning of callbacks) {
+    readSettings({ certificates: "", onWarning }).warn("Text.");
+    assert.match(String(await once(process, "warning")), /Text\. onWarning has failed: .*own/);
   }
 });
