@@ -23,6 +23,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -91,26 +92,28 @@ public record BackupCandidate(
   }
 
   /** Whether both times are known, and this backup is not the earlier one. */
-  boolean isTakenAfter(BackupCandidate other) {
+  boolean isTakenAfter(BackupCandidate other, Map<BackupCandidate, Instant> timesOfStates) {
     if (taken != null && other.taken != null) {
       return !taken.isBefore(other.taken);
     }
     Instant own = taken != null ? taken : period;
     Instant others = other.period != null ? other.period : other.taken;
+    if (own == null || others == null) {
+      own = timesOfStates.get(this);
+      others = timesOfStates.get(other);
+    }
     return own != null && others != null && !own.isBefore(others);
   }
 
   /**
-   * Whether this backup's cluster has taken the place of the other's: its id says so, or the
-   * schedule has continued with a member at the same address. Only labeled backups have addresses.
+   * Whether this backup's cluster can have taken the place of the other's: its id says so, or it
+   * has a member at the same address. Only labeled backups have addresses.
    */
   boolean takesPlaceOf(BackupCandidate other) {
     if (cluster != null && other.cluster != null && cluster.succeeds(other.cluster)) {
       return true;
     }
-    return period != null
-        && other.period != null
-        && (taken == null || other.taken == null || !Collections.disjoint(peers(), other.peers()));
+    return taken == null || other.taken == null || !Collections.disjoint(peers(), other.peers());
   }
 
   private List<String> peers() {

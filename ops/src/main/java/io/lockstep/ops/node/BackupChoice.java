@@ -51,6 +51,11 @@ public record BackupChoice(
         histories.keepOnly(cluster);
       }
       requireOneLine(folder, histories);
+      if (histories.needsStates()) {
+        warnings.accept(
+            "some backups do not name their cluster, so a restored cluster counts as the successor"
+                + " of the one before it. If it was only a drill, restore again and name a file");
+      }
       Chosen chosen = firstMatch(histories.backups());
       if (chosen != null) {
         return chosen;

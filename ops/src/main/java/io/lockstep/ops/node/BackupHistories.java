@@ -48,11 +48,11 @@ final class BackupHistories {
       return true;
     }
 
-    private boolean hasReplaced(History older) {
+    private boolean hasReplaced(History older, Map<BackupCandidate, Instant> timesOfStates) {
       BackupCandidate first = backups.getLast();
       BackupCandidate last = older.backups.getFirst();
       return first.epoch() > last.epoch()
-          && first.isTakenAfter(last)
+          && first.isTakenAfter(last, timesOfStates)
           && backups.stream().anyMatch(own -> older.backups.stream().anyMatch(own::takesPlaceOf));
     }
   }
@@ -124,7 +124,7 @@ final class BackupHistories {
   boolean isOneLine() {
     List<History> sorted = sorted();
     for (int i = 1; i < sorted.size(); i++) {
-      if (!sorted.get(i - 1).hasReplaced(sorted.get(i))) {
+      if (!sorted.get(i - 1).hasReplaced(sorted.get(i), timesOfStates)) {
         return false;
       }
     }

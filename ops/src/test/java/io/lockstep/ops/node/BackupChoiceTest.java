@@ -109,6 +109,26 @@ class BackupChoiceTest {
     assertEquals(production, choose(null, A));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "n1:8500"})
+  void renamedBackupAfterARestoreIsChosenUnlessTheOldClusterWentOn(String labeled)
+      throws Exception {
+    address = labeled;
+    startCluster("a");
+    TestMachine old = machine;
+    Path before = Files.move(backup(A, 1, "10:00"), folder.resolve("before"));
+    startCluster("b");
+    Path after = Files.move(backup(B, RESTORED_TERM, "11:00"), folder.resolve("after"));
+
+    assertEquals(after, choose(null, null));
+    assertEquals(labeled.isEmpty() ? 1 : 0, warnings.size(), warnings::toString);
+    assertEquals(before, choose("10:30", null));
+
+    machine = old;
+    Files.move(backup(A, 1, "12:00"), folder.resolve("beside"));
+    assertTrue(refusal().contains("not certain"), this::refusal);
+  }
+
   @Test
   void backupsWithoutLabelAndNameAreOrderedOnlyIfTheyShareAKey() throws Exception {
     startCluster("a");

@@ -65,6 +65,20 @@ class BackupSchedulerTest extends BackupSimulation {
   }
 
   @Test
+  void diskWithoutANodeHasAReserveOnlyOnRequest() throws Exception {
+    first.hasNode = false;
+    first.leaveRoomFor(0);
+    SimulatedProcess reserving = start(first, "--every=1h --min-free=4MiB");
+    pass("1m");
+    assertEquals(List.of(), first.backups());
+
+    reserving.kill();
+    start(first, "--every=1h");
+    pass("30m");
+    assertEquals(1, first.backups().size());
+  }
+
+  @Test
   void dailyJobBesideAnHourlyOneGetsItsFilesAndLeavesThePeriod() throws Exception {
     start(first, "--every=1h --keep=1");
     for (int day = 1; day <= 2; day++) {

@@ -33,6 +33,7 @@ final class SimulatedMachine {
   Fault fault = Fault.NONE;
   Duration uploadTime = Duration.ofSeconds(1);
   boolean uploadMoves;
+  boolean hasNode = true;
 
   /** The bytes of other programs on the disk. */
   long otherBytes;

@@ -188,6 +188,11 @@ final class SimulatedProcess implements BackupHost {
   }
 
   @Override
+  public boolean hasNodeOnDiskOf(Path directory) {
+    return machine.hasNode;
+  }
+
+  @Override
   public Upload start(String script, String file) throws IOException {
     if (machine.fault == Fault.JAVA_UPDATED) {
       throw new IOException("Cannot run program: error=0, Failed to exec spawn helper");
@@ -258,7 +263,9 @@ final class SimulatedProcess implements BackupHost {
       byte[] bytes = unread;
       unread = null;
       assertTrue(
-          bytes != null || machine.freeBytes() >= SimulatedMachine.RESERVE_BYTES,
+          bytes != null
+              || !machine.hasNode
+              || machine.freeBytes() >= SimulatedMachine.RESERVE_BYTES,
           "a backup has taken the room of the node");
       return bytes;
     }

@@ -25,6 +25,7 @@ final class BackupAttempt {
   private final Path directory;
   private final BackupFolder folder;
   private final Instant period;
+  private DiskReserve reserve;
   private long written;
 
   BackupAttempt(BackupHost host, BackupPlan plan, Target target, Output output, Claimed claimed) {
@@ -35,6 +36,7 @@ final class BackupAttempt {
     this.directory = CallerBytes.path(target.directory());
     this.folder = new BackupFolder(directory, plan.name(), claimed.cluster());
     this.period = plan.periodOf(claimed.time());
+    this.reserve = target.reserve();
   }
 
   /** Returns false if the folder shows that the backup of the period was complete before. */
@@ -93,6 +95,7 @@ final class BackupAttempt {
 
   private Receipt write() throws IOException, InterruptedException {
     written = 0;
+    reserve = target.reserve().onDisk(host.hasNodeOnDiskOf(directory));
     reserve(0);
     Receipt receipt = folder.write(period, claimed.time(), this::download);
     if (!folder.isIntact(receipt)) {
@@ -124,7 +127,7 @@ final class BackupAttempt {
   }
 
   private void reserve(int bytes) {
-    target.reserve().requireRoom(host.spaceOf(directory), written, bytes, target.directory());
+    reserve.requireRoom(host.spaceOf(directory), written, bytes, target.directory());
     written += bytes;
   }
 

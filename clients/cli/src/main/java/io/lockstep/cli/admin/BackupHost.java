@@ -42,6 +42,9 @@ interface BackupHost {
 
   Space spaceOf(Path directory);
 
+  /** Whether a running node is known to have its data on the same disk. */
+  boolean hasNodeOnDiskOf(Path directory);
+
   /** Starts a shell script that uploads {@code file}. */
   Upload start(String script, String file) throws IOException;
 

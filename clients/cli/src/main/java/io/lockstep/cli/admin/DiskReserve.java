@@ -39,6 +39,11 @@ record DiskReserve(@Nullable Long given) {
         Long.parseLong(size.group(1)) << (10 + 10 * "kmgt".indexOf(size.group(2))));
   }
 
+  /** The default reserves nothing on a disk without a node. */
+  DiskReserve onDisk(boolean hasNode) {
+    return given == null && !hasNode ? new DiskReserve(0L) : this;
+  }
+
   /** Throws unless a backup that has {@code written} bytes may grow by {@code more}. */
   void requireRoom(Space space, long written, long more, String directory) {
     long reserve = given != null ? given : forNode(space.total(), written + more);
@@ -53,7 +58,7 @@ record DiskReserve(@Nullable Long given) {
     }
   }
 
-  /** The caps keep a small disk, or one that has only backups, usable. */
+  /** The caps keep a small disk usable. */
   private static long forNode(long diskBytes, long backupBytes) {
     return Math.max(
         Math.min(LOG_BYTES, diskBytes / 2),

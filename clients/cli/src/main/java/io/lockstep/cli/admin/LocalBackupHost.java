@@ -88,6 +88,11 @@ final class LocalBackupHost implements BackupHost, AutoCloseable {
   }
 
   @Override
+  public boolean hasNodeOnDiskOf(Path directory) {
+    return LocalNodes.useDiskOf(directory);
+  }
+
+  @Override
   public Upload start(String script, String file) throws IOException {
     return new Child(
         ShellCommand.of(script, Map.of("LOCKSTEP_BACKUP_FILE", file))
