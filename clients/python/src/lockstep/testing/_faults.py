@@ -10,6 +10,9 @@ from .._settings import read_settings
 from ._link import Link
 from ._node import Node
 
+_PAUSE = 0.25
+_PAUSES_MAX = 20
+
 
 class Faults:
     """Makes the clients of one test lose their connection, a lock or an election.
@@ -58,15 +61,22 @@ class Faults:
         """Gives a lock to a client with the name `rival`, until its release or `reset`.
 
         The present holders lose the lock, and so does each waiter that gets it first.
+        Raises RuntimeError if the lock stays reserved for a waiter for about 5 s.
         """
-        while True:
+        wait, pauses = 0.0, 0
+        while pauses < _PAUSES_MAX:
             try:
-                grant = self._rival.lock(name)
+                grant = self._rival.lock(name, wait=wait)
             except BusyError:
-                self._force(Target("lock", (name,)))
+                wait = 0 if self._force(Target("lock", (name,))) else _PAUSE
+                pauses += wait > 0
             else:
                 self._rival_grants.append(grant)
                 return grant
+        raise RuntimeError(
+            f"The lock {name!r} is reserved for a waiter that also needs other locks."
+            " Release those first."
+        )
 
     def reset(self) -> None:
         """Reconnects the clients, and releases the rival's locks."""

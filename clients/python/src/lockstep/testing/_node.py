@@ -1,6 +1,7 @@
 """A node process for tests."""
 
 import http.client
+import os
 import shutil
 import socket
 import subprocess
@@ -66,6 +67,9 @@ class Node:
             shell = ["/bin/sh", "-c", _REAPER, "reaper", str(node.pid), str(self._folder)]
             reaper = subprocess.Popen(shell, stdin=subprocess.PIPE, stdout=log, stderr=log)
             cleanup.callback(cleanup.enter_context(reaper).kill)
+        if reaper.stdin is not None:
+            # A forked child would keep the pipe open after the death of the tests.
+            os.register_at_fork(after_in_child=reaper.stdin.close)
         return node
 
     def connect(self) -> Client:

@@ -1,6 +1,7 @@
 """Finds the program that starts a node."""
 
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -23,10 +24,17 @@ def find_server() -> tuple[list[str], dict[str, str]]:
         return [_launcher()], {**environment, "LOCKSTEP_HEAP": heap}
     if not jar.is_file():
         raise RuntimeError(f"{jar} is not a file. Set LOCKSTEP_JAR to the path of lockstep.jar.")
-    options = [f"-Xmx{heap}", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"]
+    options = [_heap_option(heap), "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"]
     options += ["--sun-misc-unsafe-memory-access=allow"]
     options += environment.get("LOCKSTEP_JAVA_OPTS", "").split()
     return [_java(jar), *options, "-jar", str(jar)], environment
+
+
+def _heap_option(heap: str) -> str:
+    size = re.fullmatch("([0-9]+[kmgt]|[0-9]{9,})i?b?", "".join(heap.lower().split()))
+    if size is None:
+        raise RuntimeError(f"LOCKSTEP_HEAP is {heap!r}. Give a size such as 512m or 4g.")
+    return f"-Xmx{size[1]}"
 
 
 def _path(variable: str) -> Path | None:

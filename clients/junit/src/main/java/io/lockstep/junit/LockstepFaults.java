@@ -6,6 +6,7 @@ import io.lockstep.client.GrantLostException;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -19,6 +20,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * addresses of {@link LockstepNode}, and so other tests, stay connected.
  */
 public final class LockstepFaults implements AutoCloseable {
+  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final int PAUSES_MAX = 20;
+
   private final LockstepNode node;
   private final Lockstep rival;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
@@ -98,15 +102,32 @@ public final class LockstepFaults implements AutoCloseable {
   /**
    * Gives a lock to a client with the name {@code rival}, until you close the grant or {@link
    * #reset}. The present holders lose the lock, and so does each waiter that gets it first.
+   *
+   * @throws IllegalStateException if the lock stays reserved for a waiter for about 5 s, or the
+   *     thread is interrupted
    */
   public Grant rivalHolds(String name) {
-    while (true) {
-      Optional<Grant> grant = rival.lock(name).tryAcquire();
+    Duration wait = Duration.ZERO;
+    for (int pauses = 0; pauses < PAUSES_MAX; pauses += wait.isZero() ? 0 : 1) {
+      Optional<Grant> grant = tryAsRival(name, wait);
       if (grant.isPresent()) {
         rivalGrants.add(grant.get());
         return grant.get();
       }
-      force("locks", name);
+      wait = force("locks", name) ? Duration.ZERO : PAUSE;
+    }
+    throw new IllegalStateException(
+        "the lock '"
+            + name
+            + "' is reserved for a waiter that also needs other locks: release those first");
+  }
+
+  private Optional<Grant> tryAsRival(String name, Duration wait) {
+    try {
+      return wait.isZero() ? rival.lock(name).tryAcquire() : rival.lock(name).tryAcquire(wait);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while the rival waited for '" + name + "'", e);
     }
   }
 

@@ -6,6 +6,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -20,12 +21,22 @@ final class ServerJar {
     words.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "--sun-misc-unsafe-memory-access=allow"));
     String heap = environment.remove("LOCKSTEP_HEAP");
     if (heap != null && !heap.isBlank()) {
-      words.add("-Xmx" + heap.strip());
+      words.add(heapOption(heap));
     }
     String options = environment.getOrDefault("LOCKSTEP_JAVA_OPTS", "");
     Pattern.compile("\\S+").matcher(options).results().forEach(word -> words.add(word.group()));
     words.addAll(List.of("-jar", jar));
     return words;
+  }
+
+  /** Accepts the spellings of {@code bin/lockstep}, such as 1GiB and 512 MB. */
+  static String heapOption(String heap) {
+    String size = heap.replaceAll("\\s", "").toLowerCase(Locale.ROOT);
+    if (!size.matches("([0-9]+[kmgt]|[0-9]{9,})i?b?")) {
+      throw new IllegalStateException(
+          "LOCKSTEP_HEAP is '" + heap + "': give a size such as 512m or 4g");
+    }
+    return "-Xmx" + size.replaceAll("[ib]", "");
   }
 
   static Path find(ClassLoader loader) {

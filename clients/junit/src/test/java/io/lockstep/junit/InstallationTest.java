@@ -16,6 +16,13 @@ class InstallationTest {
   @TempDir Path top;
 
   @Test
+  void heapHasTheSpellingsOfTheLauncher() {
+    assertEquals("-Xmx1g", ServerJar.heapOption("1GiB"));
+    assertEquals("-Xmx512m", ServerJar.heapOption(" 512 MB"));
+    assertThrows(IllegalStateException.class, () -> ServerJar.heapOption("512"));
+  }
+
+  @Test
   void propertyOverridesVariableAndVariableOverridesPath() throws IOException {
     Path a = install("a");
     Path b = install("b");

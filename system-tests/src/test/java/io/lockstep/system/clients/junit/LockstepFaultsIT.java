@@ -83,6 +83,16 @@ class LockstepFaultsIT {
   }
 
   @Test
+  void rivalGivesUpOnAReservedLock(LockstepFaults faults) {
+    faults.rivalHolds("kit/other");
+    var waiter = client.lock("kit/reserved", "kit/other").acquireAsync(Program.BOUND);
+    Program.until("a waiter", () -> client.lock("kit/reserved").status().queueLength() == 1);
+
+    assertThrows(IllegalStateException.class, () -> faults.rivalHolds("kit/reserved"));
+    waiter.cancel(true);
+  }
+
+  @Test
   void cutWithoutAClientIsReported(LockstepNode node) {
     try (LockstepFaults faults = node.faults()) {
       assertThrows(IllegalStateException.class, faults::cutOff);
