@@ -132,7 +132,7 @@
       -Dchronicle.analytics.disable=true
     </jvm.access>
     <!-- Simulations run for long enough to need the optimizing compiler, but it may spend less on inlining. -->
-    <jvm.speed>-XX:+UseParallelGC -XX:+UseTransparentHugePages -XX:InlineSmallCode=500 -XX:MaxRecursiveInlineLevel=0</jvm.speed>
+    <jvm.speed>-XX:+UseParallelGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:InlineSmallCode=500 -XX:MaxRecursiveInlineLevel=0</jvm.speed>
     <!-- Late-bound hook for JaCoCo: empty unless its profile is on. -->
     <jvm.agent/>
   </properties>
@@ -706,9 +706,10 @@
           <compilerArgs>
             <!-- javac runs for seconds only, so the optimizing JIT compiler would not pay off. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <!-- Few collections and few page faults. -->
+            <!-- Few collections and few page faults. Only a JVM for Linux knows the option for huge pages. -->
             <arg>-J-XX:+UseParallelGC</arg>
             <arg>-J-Xms512m</arg>
+            <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
             <arg>-J-XX:+UseTransparentHugePages</arg>
             <!-- path: manifests of third-party jars name neighbours that a repository does not lay side by side. -->
             <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
@@ -775,6 +776,7 @@
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseParallelGC</argument>
+                <argument>-XX:+IgnoreUnrecognizedVMOptions</argument>
                 <argument>-XX:+UseTransparentHugePages</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
@@ -802,6 +804,7 @@
                 <argument>-XX:+UseParallelGC</argument>
                 <argument>-Xms1g</argument>
                 <argument>-Xmn512m</argument>
+                <argument>-XX:+IgnoreUnrecognizedVMOptions</argument>
                 <argument>-XX:+UseTransparentHugePages</argument>
                 <argument>-XX:InlineSmallCode=500</argument>
                 <argument>-XX:MaxRecursiveInlineLevel=0</argument>

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,9 +32,8 @@ record NodeLauncher(List<String> command, String shown, boolean isJar) {
   }
 
   private static List<String> jarCommand(String java, String jar) {
-    String heap = System.getenv().getOrDefault("LOCKSTEP_HEAP", "").strip();
     String options = System.getenv().getOrDefault("LOCKSTEP_JAVA_OPTS", "");
-    List<String> words = new ArrayList<>(List.of(java, "-Xmx" + (heap.isEmpty() ? "1g" : heap)));
+    List<String> words = new ArrayList<>(List.of(java));
     words.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "--sun-misc-unsafe-memory-access=allow"));
     Pattern.compile("\\S+").matcher(options).results().forEach(word -> words.add(word.group()));
     words.addAll(List.of("-jar", jar));
@@ -57,9 +57,20 @@ record NodeLauncher(List<String> command, String shown, boolean isJar) {
     ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
     builder.command().addAll(arguments);
     if (isJar) {
-      builder.environment().remove("LOCKSTEP_HEAP"); // it has become an option of the JVM
+      String heap = builder.environment().remove("LOCKSTEP_HEAP");
+      builder.command().add(1, heapOption(heap == null || heap.isBlank() ? "1g" : heap));
     }
     return builder;
+  }
+
+  /** Accepts the spellings of {@code bin/lockstep}, such as 1GiB and 512 MB. */
+  static String heapOption(String heap) {
+    String size = heap.replaceAll("\\s", "").toLowerCase(Locale.ROOT);
+    if (!size.matches("([0-9]+[kmgt]|[0-9]{9,})i?b?")) {
+      throw new IllegalArgumentException(
+          "LOCKSTEP_HEAP is '" + heap + "': give a size such as 512m or 4g");
+    }
+    return "-Xmx" + size.replaceAll("[ib]", "");
   }
 
   /** The line that a user can paste into a shell. */

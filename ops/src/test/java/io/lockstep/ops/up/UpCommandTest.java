@@ -3,6 +3,7 @@ package io.lockstep.ops.up;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -69,6 +70,19 @@ class UpCommandTest {
     assertTrue(
         String.join(" ", parsed.nodeArguments(3, folder))
             .endsWith("--zookeeper 127.0.0.1:" + port));
+  }
+
+  @Test
+  void heapHasTheSpellingsOfTheLauncher() {
+    assertEquals("-Xmx1g", NodeLauncher.heapOption("1GiB"));
+    assertEquals("-Xmx512m", NodeLauncher.heapOption(" 512 MB"));
+    assertThrows(IllegalArgumentException.class, () -> NodeLauncher.heapOption("512"));
+  }
+
+  @Test
+  void launcherHasTheSameHelpText() throws IOException {
+    String script = Files.readString(Path.of("../bin/lockstep"));
+    assertTrue(script.contains("'TEXT'\n" + UpOptions.USAGE + "TEXT\n"));
   }
 
   @Test
