@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SourceStyleTest {
   private static final Pattern TEST_NAME = Pattern.compile("\\b[A-Z]\\w*[a-z0-9](Test|IT)\\b");
 
+  /** The tests in an example are the reader's own. */
+  private static final Pattern JAVA_EXAMPLE = Pattern.compile("(?s)```java.*?```");
+
   static Stream<Arguments> broken() {
     return Stream.of(
         Arguments.of(Kind.MAIN, 1, "class ClusterManager {}"),
@@ -113,7 +116,7 @@ class SourceStyleTest {
     Set<String> unknown = new TreeSet<>();
     for (Path page : files(top.resolve("docs"), ".md")) {
       TEST_NAME
-          .matcher(Files.readString(page))
+          .matcher(JAVA_EXAMPLE.matcher(Files.readString(page)).replaceAll(""))
           .results()
           .forEach(name -> unknown.add(name.group()));
     }
