@@ -71,7 +71,7 @@ public final class Coordinator {
     forwards = new PendingForwards(parts.transport(), parts.startNumber());
     RenewalBatcher renewals =
         new RenewalBatcher(parts, this::endsWithin, options, SERVICE_PRINCIPAL);
-    reads = new LinearizableReads(parts.raft(), parts.clock(), sweeper, options);
+    reads = new LinearizableReads(parts, sweeper, options);
     IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
     HandOverCoalescer handOvers = new HandOverCoalescer(parts, this::confirmEarly);
     router = new ProposalRouter(parts, admission, sweeper, renewals, ids, handOvers, forwards);

@@ -1,6 +1,8 @@
 package io.lockstep.service;
 
 import io.lockstep.raft.Outcome;
+import io.lockstep.raft.ShortestTime;
+import io.lockstep.raft.node.Loop;
 import io.lockstep.raft.node.NodeClock;
 import io.lockstep.raft.node.RaftHandle;
 import io.lockstep.raft.node.ReadCompletion;
@@ -16,11 +18,20 @@ import org.jspecify.annotations.Nullable;
  * began before it (Raft thesis 6.4).
  *
  * <p>If a round fails, its reads join a new one, until their deadlines. If a round is slow, the
- * reads that have arrived since it began get a second round without waiting for it to end.
- * Thread-safe.
+ * reads that have arrived since it began get a second round without waiting for it to end. If all
+ * recent rounds were slow, as between regions, the next one begins after a small part of their
+ * time. Thread-safe.
  */
 final class LinearizableReads {
+  /** Rounds overlap if they take at least this long. Faster ones gain more from sharing. */
+  private static final long SLOW_LINK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private static final long GAP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final int ROUNDS_PER_ROUND_TRIP = 25;
+
   private final RaftHandle<?> raft;
+  private final Loop service;
+  private final ShortestTime roundTime = new ShortestTime();
   private final NodeClock clock;
   private final Sweeper sweeper;
   private final int readsMax;
@@ -38,10 +49,10 @@ final class LinearizableReads {
   /** Slow rounds that are no longer the current round. They may still complete their reads. */
   private final ConcurrentLinkedQueue<Round> slow = new ConcurrentLinkedQueue<>();
 
-  LinearizableReads(
-      RaftHandle<?> raft, NodeClock clock, Sweeper sweeper, CoordinatorOptions options) {
-    this.raft = raft;
-    this.clock = clock;
+  LinearizableReads(CoordinatorParts parts, Sweeper sweeper, CoordinatorOptions options) {
+    this.raft = parts.raft();
+    this.service = parts.service();
+    this.clock = parts.clock();
     this.sweeper = sweeper;
     this.readsMax = options.readsMax();
     this.overlapNanos = TimeUnit.MILLISECONDS.toNanos(options.readOverlapMillis());
@@ -100,9 +111,26 @@ final class LinearizableReads {
       if (taken != null) {
         round.reads.set(taken);
         raft.read(round);
+        overlapOnSlowLink(round);
         return;
       }
       current.compareAndSet(round, null);
+    }
+  }
+
+  private void overlapOnSlowLink(Round round) {
+    long nanos = roundTime.nanos();
+    if (nanos >= SLOW_LINK_NANOS) {
+      service.executeAfter(
+          Math.max(GAP_NANOS_MIN, nanos / ROUNDS_PER_ROUND_TRIP), () -> overlap(round));
+    }
+  }
+
+  /** Lets the next round begin beside this one. Runs on the service loop. */
+  private void overlap(Round round) {
+    if (current.compareAndSet(round, null)) {
+      slow.add(round);
+      beginRound();
     }
   }
 
@@ -133,6 +161,7 @@ final class LinearizableReads {
 
     @Override
     public void current(long index) {
+      roundTime.add(clock.nanoTime() - beganNanos);
       Read read = oldestFirst(reads.getAndSet(null));
       current.compareAndSet(this, null);
       beginRound();
@@ -167,8 +196,8 @@ final class LinearizableReads {
     expire(waiting.get(), nowNanos);
     if (round != null) {
       expire(round.reads.get(), nowNanos);
-      if (nowNanos - round.beganNanos > overlapNanos && current.compareAndSet(round, null)) {
-        slow.add(round);
+      if (nowNanos - round.beganNanos > overlapNanos) {
+        overlap(round);
       }
     }
     slow.removeIf(old -> !expire(old.reads.get(), nowNanos));

@@ -105,4 +105,25 @@ class LinearizableReadsTest {
     full.reads.get(0).current(1);
     assertTrue(full.read(5_000).refused.isEmpty());
   }
+
+  @Test
+  void afterSlowRoundsTheNextRoundBeginsSoonAndAfterAFastOneItWaits() {
+    node.read(5_000);
+    node.time.advance(100);
+    node.reads.get(0).current(1);
+    node.read(5_000);
+    ReadAnswers late = node.read(5_000);
+    node.time.advance(3);
+    assertEquals(2, node.reads.size());
+    node.time.advance(1);
+    assertEquals(3, node.reads.size());
+    node.reads.get(1).current(1);
+    assertEquals(0, late.current, "that round began before this read");
+    node.reads.get(2).current(1);
+    assertEquals(1, late.current);
+    node.read(5_000);
+    node.read(5_000);
+    node.time.advance(50);
+    assertEquals(4, node.reads.size());
+  }
 }

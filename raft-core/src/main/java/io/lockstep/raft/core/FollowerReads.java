@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A follower's side of linearizable reads (thesis 6.4). It requests a read index from the leader
- * for all reads that have arrived. Reads that arrive later wait for the next request, which is sent
- * after the reply or after a heartbeat interval. So a slow link or a lost message only delays
- * reads.
+ * for all reads that have arrived. Reads that arrive later need another request. It is sent at once
+ * if {@link ReadOverlap} allows that, and otherwise after the reply or after a heartbeat interval.
+ * So a slow link or a lost message only delays reads.
  *
  * <p>A request is never resent on behalf of later reads. The reply to the first copy could carry an
  * index that misses a write that those reads must see. Instead, each request has a new id, and a
@@ -49,7 +49,7 @@ final class FollowerReads {
       return;
     }
     waiting.add(ticket);
-    if (awaited == 0) {
+    if (awaited == 0 || ReadOverlap.allows(open.size(), member.since(member.readAskedNanos))) {
       sendRequest();
     }
   }

@@ -3,9 +3,9 @@ package io.lockstep.raft.core;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A leader's side of linearizable reads (thesis 6.4), in numbered rounds of heartbeats.
@@ -35,8 +35,8 @@ class LeaderReads {
   /** The requests of followers that wait for the next round. */
   private List<Request> requests = new ArrayList<>();
 
-  /** The round that is waiting for answers from a majority; null for none. */
-  private @Nullable Round inFlight;
+  /** The rounds that wait for answers from a majority, oldest first. */
+  private final ArrayDeque<Round> inFlight = new ArrayDeque<>();
 
   /** The number of the last round that was started. */
   private long lastRound;
@@ -62,8 +62,10 @@ class LeaderReads {
   }
 
   void read(long ticket) {
-    Round round = inFlight;
-    int open = tickets.size() + (round == null ? 0 : round.tickets().size());
+    int open = tickets.size();
+    for (Round round : inFlight) {
+      open += round.tickets().size();
+    }
     if (member.readsFull(open)) {
       member.complete(ticket, new Outcome.Overloaded());
       return;
@@ -91,45 +93,46 @@ class LeaderReads {
     startIfDue();
   }
 
-  /** Starts a round if reads wait for one, unless a round with reads is in progress. */
+  /** Starts a round if reads wait for one, unless {@link ReadOverlap} holds them back. */
   void startIfDue() {
-    Round round = inFlight;
-    boolean wanted = !tickets.isEmpty() || !requests.isEmpty();
-    if (wanted && (round == null || round.isEmpty()) && mayServe()) {
+    if ((tickets.isEmpty() && requests.isEmpty()) || !mayServe()) {
+      return;
+    }
+    inFlight.removeIf(Round::isEmpty);
+    Round latest = inFlight.peekLast();
+    if (latest == null
+        || ReadOverlap.allows(inFlight.size(), member.since(latest.start().nanos()))) {
       start();
     }
   }
 
-  /** Sends a heartbeat. It repeats the round in progress, or starts one. */
+  /** Sends a heartbeat. It repeats the latest round in flight, or starts one. */
   void heartbeat() {
-    if (inFlight == null && mayServe()) {
+    if (inFlight.isEmpty() && mayServe()) {
       start();
     } else {
       replication.heartbeat(lastRound);
     }
   }
 
-  /** Confirms the round in progress if a majority has answered it. */
+  /** Confirms the rounds that a majority has answered. */
   void answered() {
     lease.answered();
-    Round round = inFlight;
-    if (round != null && replication.quorumRound() >= round.number()) {
-      inFlight = null;
-      confirm(round);
-      startIfDue();
+    while (!inFlight.isEmpty() && replication.quorumRound() >= inFlight.element().number()) {
+      confirm(inFlight.remove());
     }
+    startIfDue();
   }
 
   /** Fails all pending reads, because this node is no longer the leader. */
   void close() {
-    Round round = inFlight;
-    if (round != null) {
+    for (Round round : inFlight) {
       member.completeAll(round.tickets(), new Outcome.NotLeader(null));
       round.requests().forEach(this::refuse);
     }
     member.completeAll(tickets, new Outcome.NotLeader(null));
     requests.forEach(this::refuse);
-    inFlight = null;
+    inFlight.clear();
   }
 
   boolean mayServe() {
@@ -149,7 +152,7 @@ class LeaderReads {
   private void start() {
     lastRound++;
     lease.roundStarts(lastRound);
-    inFlight = new Round(lastRound, member.log.committed(), moment(), tickets, requests);
+    inFlight.add(new Round(lastRound, member.log.committed(), moment(), tickets, requests));
     tickets = new ArrayList<>();
     requests = new ArrayList<>();
     replication.heartbeat(lastRound);

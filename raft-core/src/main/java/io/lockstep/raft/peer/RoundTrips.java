@@ -1,6 +1,6 @@
 package io.lockstep.raft.peer;
 
-import java.util.Arrays;
+import io.lockstep.raft.ShortestTime;
 
 /**
  * The round-trip time to a peer: the minimum over the last few pings, because a pause in either
@@ -8,15 +8,11 @@ import java.util.Arrays;
  */
 final class RoundTrips {
   /** No ping was answered yet. */
-  static final long UNKNOWN = -1;
+  static final long UNKNOWN = ShortestTime.UNKNOWN;
 
-  private static final int KEPT = 8;
-
-  private final long[] latest = new long[KEPT];
+  private final ShortestTime shortest = new ShortestTime();
   private long pending;
   private long sentNanos;
-  private int count;
-  private volatile long shortest = UNKNOWN;
 
   void sent(long ping, long nowNanos) {
     pending = ping;
@@ -29,13 +25,11 @@ final class RoundTrips {
       return;
     }
     pending = 0;
-    latest[count % KEPT] = nowNanos - sentNanos;
-    count++;
-    shortest = Arrays.stream(latest, 0, Math.min(count, KEPT)).min().orElseThrow();
+    shortest.add(nowNanos - sentNanos);
   }
 
   /** The shortest of the last few round trips; {@link #UNKNOWN} before the first. */
   long nanos() {
-    return shortest;
+    return shortest.nanos();
   }
 }

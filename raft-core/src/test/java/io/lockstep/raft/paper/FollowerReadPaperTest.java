@@ -211,4 +211,19 @@ class FollowerReadPaperTest {
     follower.receive(B, new Message.Append(3, EntryId.NONE, List.of(), 0, 99));
     assertEquals(0, follower.lastSent(B, Message.AppendRejected.class).round());
   }
+
+  @Test
+  void aLaterReadGetsARequestBesideTheOneInFlight() {
+    Subject subject = following();
+    subject.read();
+    Message.ReadIndex first = subject.lastSent(B, Message.ReadIndex.class);
+    subject.pass(10);
+    long late = subject.read();
+    Message.ReadIndex second = subject.lastSent(B, Message.ReadIndex.class);
+    subject.receive(B, new Message.Heartbeat(1, 1, 0));
+    subject.receive(B, answer(first, 1));
+    assertNull(subject.outcome(late));
+    subject.receive(B, answer(second, 1));
+    assertEquals(new Outcome.ReadAt(1), subject.outcome(late));
+  }
 }

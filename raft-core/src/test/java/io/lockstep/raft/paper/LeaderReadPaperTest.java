@@ -313,4 +313,33 @@ class LeaderReadPaperTest {
     assertEquals(before + 1, subject.status().readRounds());
     assertEquals(A, subject.status().leader());
   }
+
+  @Test
+  void aLaterReadGetsARoundBesideTheOneInFlight() {
+    Subject subject = serving();
+    long early = subject.read();
+    long first = round(subject);
+    subject.pass(10);
+    long middle = subject.read();
+    subject.pass(10);
+    long late = subject.read();
+    assertEquals(first + 2, round(subject));
+    subject.receive(B, reply(1, first + 1));
+    assertEquals(new Outcome.ReadAt(1), subject.outcome(early));
+    assertEquals(new Outcome.ReadAt(1), subject.outcome(middle));
+    assertNull(subject.outcome(late));
+    subject.receive(B, reply(1, first + 2));
+    assertEquals(new Outcome.ReadAt(1), subject.outcome(late));
+  }
+
+  @Test
+  void aNewTermFailsTheReadsOfAllRoundsInFlight() {
+    Subject subject = serving();
+    long early = subject.read();
+    subject.pass(10);
+    long late = subject.read();
+    subject.receive(B, new Message.Heartbeat(2, 0, 0));
+    assertEquals(new Outcome.NotLeader(null), subject.outcome(early));
+    assertEquals(new Outcome.NotLeader(null), subject.outcome(late));
+  }
 }
