@@ -73,10 +73,10 @@ public final class Coordinator {
         new RenewalBatcher(parts, this::endsWithin, options, SERVICE_PRINCIPAL);
     reads = new LinearizableReads(parts, sweeper, options);
     IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
-    HandOverCoalescer handOvers = new HandOverCoalescer(parts, this::confirmEarly);
+    revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
+    HandOverCoalescer handOvers = new HandOverCoalescer(parts, revisionWaits, this::confirmEarly);
     router = new ProposalRouter(parts, admission, sweeper, renewals, ids, handOvers, forwards);
     forwardedProposals = new ForwardedProposals(parts, admission, router, sweeper);
-    revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
     latchWaits = new LatchWaits(parts.service(), parts.views(), sweeper, options);
     lockWaits = new LockWaits(parts, options, router, sweeper, SERVICE_PRINCIPAL);
     ticketWaits = new TicketWaits(parts, options, router, reads, sweeper, SERVICE_PRINCIPAL);

@@ -8,6 +8,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.node.ProposalCompletion;
 import io.lockstep.raft.node.Timing;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * deferrable too. This also holds for the locks of etcd's API.
  */
 final class HandOverCoalescer {
+  private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final CoordinatorParts parts;
+  private final RevisionWaits revisions;
   private final LevelGate gate;
   private final Consumer<Waiter> confirmLocally;
 
@@ -34,7 +38,9 @@ final class HandOverCoalescer {
    * @param confirmLocally confirms a waiter whose client is connected to this node; callable from
    *     any thread
    */
-  HandOverCoalescer(CoordinatorParts parts, Consumer<Waiter> confirmLocally) {
+  HandOverCoalescer(
+      CoordinatorParts parts, RevisionWaits revisions, Consumer<Waiter> confirmLocally) {
+    this.revisions = revisions;
     this.parts = parts;
     this.gate = new LevelGate(parts);
     this.confirmLocally = confirmLocally;
@@ -55,8 +61,32 @@ final class HandOverCoalescer {
     }
   }
 
-  /** This follower has forwarded a release to the leader. */
-  void forwarded(LockRelease command) {
+  /**
+   * This follower has forwarded a release to the leader. A client can get its grant and release it
+   * before this node has applied the grant, so the node may first have to reach {@code
+   * answeredRevision}.
+   */
+  void forwarded(LockRelease command, long answeredRevision) {
+    if (!parts.views().get().waiters().hasWaiters(command.name())) {
+      return;
+    }
+    revisions.await(
+        nextWaiter(command) == null ? answeredRevision : 0,
+        parts.clock().nanoTime() + CATCH_UP_NANOS,
+        new ReadCallback() {
+          @Override
+          public void current() {
+            confirmOwnWaiter(command);
+          }
+
+          @Override
+          public void refused(RequestRefusal refusal) {
+            // The leader requests the confirmation.
+          }
+        });
+  }
+
+  private void confirmOwnWaiter(LockRelease command) {
     Waiter next = nextWaiter(command);
     if (next != null && nodeOf(next).equals(parts.self())) {
       confirmLocally.accept(next);

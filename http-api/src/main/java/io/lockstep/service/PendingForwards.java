@@ -20,6 +20,8 @@ final class PendingForwards {
   private final AtomicLong ids = new AtomicLong();
   private final ConcurrentHashMap<Long, Sent> pending = new ConcurrentHashMap<>();
 
+  private volatile long answeredRevision;
+
   PendingForwards(Transport transport, long startNumber) {
     this.transport = transport;
     this.startNumber = startNumber;
@@ -46,6 +48,7 @@ final class PendingForwards {
   void answered(NodeId from, ServiceMessage.Answered message) {
     Submission submission = take(from, message.startNumber(), message.id());
     if (submission != null) {
+      answeredRevision = message.applied().revision();
       submission.applied(message.applied().index(), message.applied(), message.timing());
     }
   }
@@ -87,5 +90,10 @@ final class PendingForwards {
     return sent != null && sent.to().equals(from) && pending.remove(id) != null
         ? sent.submission()
         : null;
+  }
+
+  /** The revision of the leader's latest answer. This node may not have applied it yet. */
+  long answeredRevision() {
+    return answeredRevision;
   }
 }

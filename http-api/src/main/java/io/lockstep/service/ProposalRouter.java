@@ -226,7 +226,7 @@ final class ProposalRouter {
       forwards.send(leader, submission);
       if (submission.decoded != null
           && submission.decoded.command() instanceof LockRelease release) {
-        handOvers.forwarded(release);
+        handOvers.forwarded(release, forwards.answeredRevision());
       }
     }
   }

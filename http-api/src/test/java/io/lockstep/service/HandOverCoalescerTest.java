@@ -265,6 +265,25 @@ class HandOverCoalescerTest {
   }
 
   @Test
+  void followerThatLacksTheReleasedGrantConfirmsItsWaiterOnceItHasTheGrant() {
+    node.leader = OTHER;
+    TicketId first = enqueueElsewhere();
+    enqueueHere(new Answers());
+    ServiceMessage.Forward forwarded = node.onlyForward();
+    AppliedResult queued = node.applyElsewhere(RequestCodec.decode(forwarded.payload()));
+    long granted =
+        node.applyElsewhere(new LockRelease(LOCK, new GrantReference.ByToken(token))).revision()
+            + 1;
+    AppliedResult ahead = new AppliedResult(queued.index(), granted, false, queued.result());
+    node.arrive(OTHER, new ServiceMessage.Answered(START, forwarded.id(), ahead, node.timing));
+    release(granted, 5_000);
+    assertEquals(List.of(LockAcquire.class, LockRelease.class), forwardedCommands());
+    node.applyElsewhere(new ConfirmWaiter(LockName.lock(LOCK), first, ELSEWHERE, true));
+    assertEquals(
+        List.of(LockAcquire.class, LockRelease.class, ConfirmWaiter.class), forwardedCommands());
+  }
+
+  @Test
   void followerLeavesTheWaiterOfAnotherNodeToTheLeader() {
     node.leader = OTHER;
     enqueueElsewhere();

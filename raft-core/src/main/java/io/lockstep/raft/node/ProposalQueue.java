@@ -25,12 +25,18 @@ import org.jspecify.annotations.Nullable;
  * that size. This wait ends at the latest {@link #GATHER_NANOS} after the previous batch began.
  *
  * <p>If all queued proposals are {@linkplain ProposalCompletion#isDeferrable deferrable}, they wait
- * for one that is not, until the oldest has waited {@link #DEFER_NANOS}.
+ * for one that is not, until the oldest has waited {@link #DEFER_NANOS}. If commits are slow, they
+ * wait for a fifth of a commit: a proposal that misses them costs a whole one.
  */
 final class ProposalQueue<R> {
   private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long DEFER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  private static final long DEFER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** If commits take this long, a timer ends the wait for the previous batch. */
+  private static final long SLOW_COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** With fewer open proposals than this, a batch does not wait for more. */
   static final int GATHER_PROPOSALS_MIN = 8;
@@ -44,6 +50,7 @@ final class ProposalQueue<R> {
   private final int sizeMax;
   private final long bytesMax;
   private final long ageNanosMax;
+  private final CommitTime commitTime = new CommitTime();
   private long proposedNanos;
 
   /** The proposals in flight when the last batch began; 0 once all of them are committed. */
@@ -108,7 +115,9 @@ final class ProposalQueue<R> {
    * @param limit the most proposals to take
    */
   List<OpenProposal<R>> take(int inFlight, int limit) {
-    long elapsed = clock.nanoTime() - proposedNanos;
+    long now = clock.nanoTime();
+    commitTime.observe(inFlight, now);
+    long elapsed = now - proposedNanos;
     if (inFlight > 0 && elapsed < BATCH_NANOS) {
       wakeUpSize = Integer.MAX_VALUE;
       return List.of();
@@ -134,7 +143,8 @@ final class ProposalQueue<R> {
     if (oldest == null || !oldest.isDeferrable()) {
       return false;
     }
-    long remaining = DEFER_NANOS - (clock.nanoTime() - oldest.offeredNanos());
+    long window = Math.clamp(commitTime.nanos() / 5, DEFER_NANOS, DEFER_NANOS_MAX);
+    long remaining = window - (clock.nanoTime() - oldest.offeredNanos());
     if (remaining <= 0 || !queue.stream().allMatch(OpenProposal::isDeferrable)) {
       return false;
     }
@@ -159,6 +169,10 @@ final class ProposalQueue<R> {
     proposedNanos = nowNanos;
     uncommitted = inFlight;
     wakeUpSize = inFlight > 0 ? Integer.MAX_VALUE : 0;
+    commitTime.observe(inFlight, nowNanos);
+    if (inFlight > 0 && commitTime.nanos() >= SLOW_COMMIT_NANOS) {
+      wakeUpAfter.accept(BATCH_NANOS);
+    }
   }
 
   /** Empties the queue of a node that has stopped. Later offers wake the raft loop again. */

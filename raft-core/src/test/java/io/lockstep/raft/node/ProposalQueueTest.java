@@ -112,6 +112,32 @@ class ProposalQueueTest {
     assertEquals(List.of(2), batches());
   }
 
+  @Test
+  void afterASlowCommitADeferrableProposalWaitsForAFifthOfItsTime() {
+    commitOneAfter(100);
+    propose("b", true);
+    node.time.passMillis(19);
+    assertEquals(List.of(1), batches());
+    node.time.passMillis(1);
+    assertEquals(List.of(1, 1), batches());
+  }
+
+  @Test
+  void afterASlowCommitTheNextBatchDoesNotWaitForATick() {
+    commitOneAfter(101);
+    node.propose("b");
+    node.time.passMillis(0);
+    propose("c");
+    node.time.passMillis(2);
+    assertEquals(List.of(1, 1, 1), batches());
+  }
+
+  private void commitOneAfter(long millis) {
+    propose("a");
+    node.time.passMillis(millis);
+    node.effectsNow(committed(first(), 1));
+  }
+
   private void commitOneWhileWaiting(int waiting) {
     for (int i = 0; i <= waiting; i++) {
       propose("p" + i);
