@@ -52,6 +52,13 @@ final class ZooKeeperOptions {
   private String requestMax = "1MB";
 
   @Option(
+      names = "--zookeeper-local-reads",
+      description =
+          "Answers the reads of ZooKeeper's clients from this node's own state, as ZooKeeper does."
+              + " A client calls sync to see all writes of other sessions.")
+  private boolean localReads;
+
+  @Option(
       names = "--zookeeper-jaas",
       defaultValue = "",
       paramLabel = "FILE",
@@ -111,6 +118,7 @@ final class ZooKeeperOptions {
             new SessionTimeouts(min, max),
             requestBytesMax(),
             clientAuth(),
+            localReads,
             sasl());
     return address.isBlank() && plain.isBlank() ? null : port;
   }

@@ -19,6 +19,7 @@ public record ZooKeeperPort(
     SessionTimeouts timeouts,
     int requestBytesMax,
     PortRules.ClientAuth clientAuth,
+    boolean localReads,
     @Nullable Sasl sasl) {
   /** The options that begin with {@code --zookeeper-sasl}, and the JAAS file. */
   public record Sasl(
@@ -36,6 +37,7 @@ public record ZooKeeperPort(
         timeouts,
         PortRules.DEFAULT.requestBytesMax(),
         PortRules.ClientAuth.NEED,
+        false,
         null);
   }
 }

@@ -141,7 +141,11 @@ final class ClientPort {
       return;
     }
     PortRules rules =
-        new PortRules(port.requestBytesMax(), port.clientAuth(), saslRules(port.sasl(), checks));
+        new PortRules(
+            port.requestBytesMax(),
+            port.clientAuth(),
+            port.localReads(),
+            saslRules(port.sasl(), checks));
     ZooKeeperService service = new ZooKeeperService(http, coordinator, port.timeouts(), rules);
     TreeMeters.bindPort(metrics, service.stats());
     Address plain = port.plain();

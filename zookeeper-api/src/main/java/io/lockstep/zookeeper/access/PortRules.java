@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a node for the clients of all its ports.
  *
+ * @param localReads whether a read may miss the latest writes of other sessions, as in ZooKeeper
  * @param sasl null if the node does not serve SASL
  */
-public record PortRules(int requestBytesMax, ClientAuth clientAuth, @Nullable SaslRules sasl) {
+public record PortRules(
+    int requestBytesMax, ClientAuth clientAuth, boolean localReads, @Nullable SaslRules sasl) {
   public static final PortRules DEFAULT =
-      new PortRules(TreeLimits.DATA_BYTES_MAX, ClientAuth.NEED, null);
+      new PortRules(TreeLimits.DATA_BYTES_MAX, ClientAuth.NEED, false, null);
 
   /** The treatment of client certificates at the port with TLS. */
   public enum ClientAuth {

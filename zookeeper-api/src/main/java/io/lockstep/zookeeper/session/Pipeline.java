@@ -268,9 +268,9 @@ final class Pipeline {
     return ((ClientRequest.Write) write.request()).write().steps();
   }
 
-  /** Passes a state to {@code action} as soon as there is one for a linearizable read. */
+  /** Passes a state to {@code action} as soon as there is one that is recent enough. */
   private boolean withState(Waiting first, boolean changesWatches, Predicate<KvView> action) {
-    if (first.number() > confirmed) {
+    if (first.number() > confirmed && !isLocal(first.packet().request())) {
       return confirm();
     }
     KvView view =
@@ -291,6 +291,16 @@ final class Pipeline {
       access.report(view, first.packet(), audit);
     }
     return action.test(view);
+  }
+
+  /**
+   * Whether a request needs only {@link #floorIndex}, which keeps the session's order. A node that
+   * may not serve asks for a round, and so gets its refusal.
+   */
+  private boolean isLocal(ClientRequest request) {
+    return shared.parts.access().rules().localReads()
+        && shared.coordinator.mayServe()
+        && !(request instanceof ClientRequest.Sync || request instanceof ClientRequest.Login);
   }
 
   private @Nullable String refusal(KvView view) {

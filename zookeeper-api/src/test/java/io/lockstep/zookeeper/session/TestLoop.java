@@ -44,12 +44,19 @@ final class TestLoop implements ClientLoop {
   }
 
   TestLoop(HttpTestNode node, long memoryBytes, long unsentBytes) {
+    this(node, memoryBytes, unsentBytes, PortRules.DEFAULT);
+  }
+
+  TestLoop(HttpTestNode node, PortRules rules) {
+    this(node, BUDGET_BYTES, BUDGET_BYTES, rules);
+  }
+
+  private TestLoop(HttpTestNode node, long memoryBytes, long unsentBytes, PortRules rules) {
     this.node = node;
     parts =
         new SessionParts(
             node.coordinator,
-            new PortAccess(
-                node.coordinator, node.http.context().requireAccess(), null, PortRules.DEFAULT),
+            new PortAccess(node.coordinator, node.http.context().requireAccess(), null, rules),
             TIMEOUTS,
             new RequestMemory(memoryBytes),
             new UnsentLimit(unsentBytes),
