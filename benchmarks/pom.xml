@@ -81,6 +81,12 @@
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
+      <artifactId>http-api</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
       <artifactId>test-support</artifactId>
     </dependency>
   </dependencies>

@@ -7,15 +7,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The benchmark program. Each subcommand starts its own clusters on this machine. */
+/**
+ * The benchmark program. Each subcommand but {@code remote} starts its own clusters on this
+ * machine.
+ */
 @Command(
     name = "lockstep-bench",
     mixinStandardHelpOptions = true,
     description =
         "Measures clusters with their default durable settings. Nodes and clients share this"
-            + " machine. `lockstep-bench COMMAND --help` lists the options of a command.",
+            + " machine, except with `remote`. `lockstep-bench COMMAND --help` lists the options of"
+            + " a command.",
     subcommands = {
       CompareCommand.class,
+      RemoteCommand.class,
       RegionsCommand.class,
       GrpcCommand.class,
       LibrariesCommand.class,

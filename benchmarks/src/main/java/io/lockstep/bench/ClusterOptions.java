@@ -80,7 +80,7 @@ final class ClusterOptions {
 
   LockstepZookeeperCluster lockstepForZookeeperClients(int nodes) {
     return new LockstepZookeeperCluster(
-        LockstepCluster.of(home, basePort + 20, nodes), basePort + 40);
+        LockstepCluster.of(home, basePort + 20, nodes), basePort + 40, false);
   }
 
   LockstepCluster baseline(Path otherHome, int nodes) {

@@ -1,10 +1,13 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.cluster.Cluster;
+import io.lockstep.bench.cluster.LockstepCluster;
+import io.lockstep.bench.cluster.LockstepZookeeperCluster;
 import io.lockstep.bench.regions.Operation;
 import io.lockstep.bench.regions.Regions;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -59,7 +62,13 @@ final class RegionsCommand implements Callable<Integer> {
           "--round-trip is too long for the election timeouts: give at most "
               + ROUND_TRIP_MILLIS_MAX);
     }
-    List<Cluster> clusters = options.beginWith(others.chosen(options)).apply(Cluster.NODES);
+    List<Cluster> clusters = new ArrayList<>();
+    for (Cluster cluster : options.beginWith(others.chosen(options)).apply(Cluster.NODES)) {
+      clusters.add(cluster);
+      if (cluster instanceof LockstepZookeeperCluster(LockstepCluster nodes, int port, _)) {
+        clusters.add(new LockstepZookeeperCluster(nodes, port, true));
+      }
+    }
     return new Regions(
             Duration.ofMillis(roundTripMillis), handOvers, options.data(), options::print)
         .run(clusters, Objects.requireNonNullElse(only, List.of(Operation.values())));

@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.bench.compare.Effort;
+import io.lockstep.client.KeyValue;
+import io.lockstep.client.Lockstep;
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.server.HttpOptions;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -21,6 +27,7 @@ class BenchCommandTest {
     for (String name :
         List.of(
             "compare",
+            "remote",
             "regions",
             "grpc",
             "libraries",
@@ -54,5 +61,28 @@ class BenchCommandTest {
   void zeroTurnsAreRefusedBeforeANodeStarts() {
     assertEquals(2, line.execute("compare", "--turns", "0"));
     assertTrue(output.toString().contains("'0' is not a positive number"), output.toString());
+  }
+
+  @Test
+  @InGroup(Group.CLIENTS)
+  void remoteLoadsARunningNodeAndLeavesOnlyTheKeysOfOthers() {
+    try (HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+        Lockstep client = Lockstep.connect("http://127.0.0.1:" + node.port())) {
+      long before = client.kv().put("lockstep-bench/0", "kept");
+      String endpoints = "--endpoints=http://127.0.0.1:" + node.port();
+      assertEquals(
+          0, line.execute("remote", endpoints, "--threads=3", "--seconds=1"), output::toString);
+      assertTrue(output.toString().contains("| Lock cycles, one lock | 3 |"), output::toString);
+      assertTrue(node.coordinator.view().revision() > before + 16, "each thread has written");
+      assertEquals(
+          List.of(before),
+          client.kv().list("lockstep-bench/").stream().map(KeyValue::modRevision).toList());
+    }
+  }
+
+  @Test
+  void remoteLoadsNoClusterThatTheUserHasNotNamed() {
+    assertEquals(2, line.execute("remote"));
+    assertEquals(2, line.execute("remote", "--endpoints=,"), output::toString);
   }
 }

@@ -15,10 +15,11 @@ import java.util.List;
  *
  * @param port the first of the ports for ZooKeeper's protocol, one for each node
  */
-public record LockstepZookeeperCluster(LockstepCluster lockstep, int port) implements Cluster {
+public record LockstepZookeeperCluster(LockstepCluster lockstep, int port, boolean localReads)
+    implements Cluster {
   @Override
   public String product() {
-    return "Lockstep, ZooKeeper client";
+    return "Lockstep, ZooKeeper client" + (localReads ? ", local reads" : "");
   }
 
   @Override
@@ -43,7 +44,7 @@ public record LockstepZookeeperCluster(LockstepCluster lockstep, int port) imple
 
   @Override
   public LockstepZookeeperCluster behindRelays() {
-    return new LockstepZookeeperCluster(lockstep.behindRelays(), port);
+    return new LockstepZookeeperCluster(lockstep.behindRelays(), port, localReads);
   }
 
   @Override
@@ -65,6 +66,9 @@ public record LockstepZookeeperCluster(LockstepCluster lockstep, int port) imple
   public List<String> command(int node, Path directory) {
     List<String> command = new ArrayList<>(lockstep.command(node, directory));
     command.addAll(List.of("--zookeeper", address(node)));
+    if (localReads) {
+      command.add("--zookeeper-local-reads");
+    }
     return command;
   }
 
@@ -82,7 +86,10 @@ public record LockstepZookeeperCluster(LockstepCluster lockstep, int port) imple
   @Override
   public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes) {
     return ZookeeperClient.connect(
-        vertx.getOrCreateContext(), address(node), valueBytes, ZookeeperClient.Reads.LINEARIZABLE);
+        vertx.getOrCreateContext(),
+        address(node),
+        valueBytes,
+        localReads ? ZookeeperClient.Reads.MAY_BE_STALE : ZookeeperClient.Reads.LINEARIZABLE);
   }
 
   @Override

@@ -19,7 +19,7 @@ class RelayedClustersTest {
 
   @Test
   void lockstepListsOnlyRelaysAsMembers() throws IOException {
-    Cluster cluster = new LockstepZookeeperCluster(LockstepCluster.of(data, 100, 3), 120);
+    Cluster cluster = new LockstepZookeeperCluster(LockstepCluster.of(data, 100, 3), 120, false);
     List<String> command = cluster.behindRelays().command(1, data);
     assertEquals(List.of(110, 111, 112), cluster.peerPorts());
     assertEquals("127.0.0.1:111", option(command, "--peer"));

@@ -1,0 +1,109 @@
+package io.lockstep.bench;
+
+import io.lockstep.bench.cluster.RunningCluster;
+import io.lockstep.bench.load.BlockingWork;
+import io.lockstep.bench.load.Measurement;
+import io.lockstep.bench.load.OperationLoop;
+import io.lockstep.bench.load.OperationLoop.Plan;
+import io.lockstep.client.Lease;
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.PutOption;
+import io.vertx.core.Context;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/**
+ * Measures puts, gets and locks on a cluster that may have other users. Its names are in a new
+ * folder, and its keys end with a lease, also if the process is killed.
+ */
+final class RemoteLoad {
+  private static final Duration WAIT = Duration.ofSeconds(30);
+  private static final String VALUE = "x".repeat(RunningCluster.VALUE_BYTES);
+  private static final int CONTENDERS_MAX = 16;
+
+  @FunctionalInterface
+  private interface Step {
+    void run(Lockstep client, String ownName) throws InterruptedException;
+  }
+
+  private record Row(String label, int threads, Step step) {}
+
+  private final List<Lockstep> clients;
+  private final String folder;
+  private final int seconds;
+  private final PrintWriter out;
+
+  RemoteLoad(List<Lockstep> clients, String prefix, int seconds, PrintWriter out) {
+    this.clients = clients;
+    this.folder = prefix + UUID.randomUUID() + "/";
+    this.seconds = seconds;
+    this.out = out;
+  }
+
+  /** Prints a table. Returns whether all operations have succeeded. */
+  boolean run(int threads) throws InterruptedException {
+    Vertx vertx = Vertx.vertx();
+    try (Lease lease = clients.getFirst().leases().grant(WAIT)) {
+      List<Row> rows = rows(threads, PutOption.lease(lease.id()));
+      for (Row row : rows) {
+        // A missing permission ends the run here, with its message.
+        row.step.run(clients.getFirst(), folder + 0);
+      }
+      out.println("| | Threads | Per second | Median, ms | p99, ms | Failed |");
+      out.println("| --- | ---: | ---: | ---: | ---: | ---: |");
+      long failures = 0;
+      for (Row row : rows) {
+        Measurement result = measure(vertx, row);
+        failures += result.failures();
+        out.printf(
+            Locale.ROOT,
+            "| %s | %d | %,.0f | %.2f | %.2f | %d |%n",
+            row.label,
+            row.threads,
+            result.perSecond(),
+            result.millis(50),
+            result.millis(99),
+            result.failures());
+        out.flush();
+      }
+      return failures == 0;
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  private List<Row> rows(int threads, PutOption lease) {
+    Step put = (client, name) -> client.kv().put(name, VALUE, lease);
+    Step lock = (client, name) -> client.lock(name).acquire(WAIT).close();
+    return List.of(
+        new Row("Puts", threads, put),
+        new Row("Puts", 1, put),
+        new Row(
+            "Linearizable gets", threads, (client, name) -> client.kv().get(name).orElseThrow()),
+        new Row("Lock cycles, a lock each", threads, lock),
+        new Row(
+            "Lock cycles, one lock",
+            Math.min(threads, CONTENDERS_MAX),
+            (client, _) -> lock.run(client, folder + 0)));
+  }
+
+  private Measurement measure(Vertx vertx, Row row) {
+    Context loop = vertx.getOrCreateContext();
+    List<BlockingWork> threads =
+        IntStream.range(0, row.threads)
+            .<BlockingWork>mapToObj(
+                i -> () -> row.step.run(clients.get(i % clients.size()), folder + i))
+            .toList();
+    Plan<BlockingWork> plan =
+        new Plan<>(threads, work -> BlockingWork.start(loop, work), 0, seconds / 2, seconds);
+    Promise<Measurement> result = Promise.promise();
+    loop.runOnContext(_ -> OperationLoop.run(vertx, plan, () -> 0).onComplete(result));
+    return result.future().await();
+  }
+}
