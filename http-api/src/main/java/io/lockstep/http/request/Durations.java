@@ -21,6 +21,11 @@ public final class Durations {
    * @param name the field or parameter, for the error message
    */
   public static long millis(String name, String text) {
+    // The client libraries send this form, often twice in a request.
+    long plain = text.endsWith("ms") ? Digits.parse(text, 0, text.length() - 2) : -1;
+    if (plain >= 0) {
+      return plain;
+    }
     BigDecimal sum = DurationText.millis(text);
     if (sum == null || sum.compareTo(MILLIS_MAX) > 0) {
       throw bad(name, text);

@@ -7,7 +7,6 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.raft.Invariant;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +38,8 @@ public record Lock(
   /** How many bytes each waiter and each additional holder counts against the quota. */
   public static final long WAITER_WEIGHT_BYTES = 400;
 
-  private static final long PAST_WEIGHT_BYTES = 64;
-
   public Lock {
-    past = List.copyOf(past);
+    past = PastGrants.of(past);
   }
 
   /** A lock without grants, waiters and past grants. */
@@ -160,11 +157,8 @@ public record Lock(
 
   /** Ends a grant and remembers it as a past one. */
   public Lock ended(Grant grant, GrantEnd end, String reason, long clusterTimeMillis, String user) {
-    List<PastGrant> remembered = new ArrayList<>(past);
-    if (remembered.size() == PAST_MAX) {
-      remembered.removeFirst();
-    }
-    remembered.add(PastGrant.of(grant, end, reason, clusterTimeMillis, user));
+    List<PastGrant> remembered =
+        PastGrants.of(past).with(PastGrant.of(grant, end, reason, clusterTimeMillis, user));
     return new Lock(
         name,
         grants.without(grant),
@@ -215,15 +209,7 @@ public record Lock(
         + WAITER_WEIGHT_BYTES * (queue.size() + Math.max(0, grants.size() - 1))
         + queue.valueBytes()
         + grants.valueBytes()
-        + pastBytes();
-  }
-
-  private long pastBytes() {
-    long sum = 0;
-    for (PastGrant grant : past) {
-      sum += PAST_WEIGHT_BYTES + grant.owner().length() + grant.reason().length();
-    }
-    return sum;
+        + PastGrants.of(past).weightBytes();
   }
 
   long digest() {

@@ -144,7 +144,9 @@ public record Waiter(
 
   /** The nonces of its acquire requests. */
   public List<Long> nonces() {
-    return requests.stream().map(WaitingRequest::nonce).toList();
+    return requests.size() == 1
+        ? List.of(requests.getFirst().nonce())
+        : requests.stream().map(WaitingRequest::nonce).toList();
   }
 
   private Waiter with(LockRequest newRequest, List<WaitingRequest> newRequests) {

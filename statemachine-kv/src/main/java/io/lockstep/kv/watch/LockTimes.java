@@ -54,7 +54,7 @@ public record LockTimes(Outcome outcome, long waitedMillis, long heldMillis, Str
     return times == null
         ? digest
         : digest
-            .add(times.outcome.name())
+            .add(Fields.code(OUTCOMES, times.outcome))
             .add(times.waitedMillis)
             .add(times.heldMillis)
             .add(times.waiter);
