@@ -32,7 +32,12 @@ final class RehearsalClient implements AutoCloseable {
 
   /** Sends a request whose response has a Content-Length. Returns the body for any status. */
   String send(String method, String target, String body) throws IOException {
-    write(method, target, "", body);
+    return send(method, target, "", body);
+  }
+
+  /** Each of the headers ends with a line break. */
+  String send(String method, String target, String headers, String body) throws IOException {
+    write(method, target, headers, body);
     int length = 0;
     for (String line = readLine(); !line.isEmpty(); line = readLine()) {
       if (line.regionMatches(true, 0, LENGTH, 0, LENGTH.length())) {

@@ -24,6 +24,10 @@ final class RehearsalLoad {
   private static final Pattern TOKEN = Pattern.compile("\"token\":([0-9]+)");
   private static final Pattern ID = Pattern.compile("\"id\":\"([^\"]+)\"");
 
+  private static final Pattern LEASE = Pattern.compile("\"lease\":\"([^\"]+)\"");
+  private static final String LIBRARY_HEADERS =
+      "User-Agent: rehearsal\r\nAccept-Encoding: identity\r\nRequest-Timeout: 3333ms\r\n";
+
   private final RehearsalClient client;
   private final RehearsalGrpcClient grpc;
   private final int number;
@@ -84,6 +88,7 @@ final class RehearsalLoad {
     client.send("POST", "/v1/leases/" + lease + ":renew", "");
     String name = round % 2 == 0 ? "own-" + number : "shared-" + number % 2;
     lock(name);
+    lockAsLibrary(round);
     RehearsalGatewayCalls.lock(client, etcdLease(number), name);
     RehearsalGrpcCalls.lock(grpc, etcdLease(number), name);
     RehearsalGrpcCalls.use(grpc, etcdLease(number), randomKey());
@@ -102,6 +107,20 @@ final class RehearsalLoad {
     String path = "/v1/locks/" + name;
     String token = token(client.send("POST", path + ":acquire", ACQUIRE));
     client.send("POST", path + ":release", "{\"token\":" + token + "}");
+  }
+
+  /** The client libraries acquire with an idempotency key, and release by the lease. */
+  private void lockAsLibrary(int round) throws IOException {
+    String path = "/v1/locks/library-" + number;
+    String key = "Idempotency-Key: lockstep-session:" + lease + ":" + (round + 1) + "\r\n";
+    String grant =
+        client.send(
+            "POST",
+            path + ":acquire",
+            LIBRARY_HEADERS + key,
+            "{\"owner\":\"rehearsal\",\"ttl\":\"15000ms\"}");
+    client.send(
+        "POST", path + ":release", LIBRARY_HEADERS, "{\"lease\":\"" + find(LEASE, grant) + "\"}");
   }
 
   /** The token in the response to an acquire. */
