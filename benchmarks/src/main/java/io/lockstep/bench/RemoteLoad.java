@@ -84,13 +84,18 @@ final class RemoteLoad {
     return List.of(
         new Row("Puts", threads, put),
         new Row("Puts", 1, put),
-        new Row(
-            "Linearizable gets", threads, (client, name) -> client.kv().get(name).orElseThrow()),
+        new Row("Linearizable gets", threads, RemoteLoad::get),
         new Row("Lock cycles, a lock each", threads, lock),
         new Row(
             "Lock cycles, one lock",
             Math.min(threads, CONTENDERS_MAX),
             (client, _) -> lock.run(client, folder + 0)));
+  }
+
+  private static void get(Lockstep client, String name) {
+    if (client.kv().get(name).isEmpty()) {
+      throw new IllegalStateException("the key " + name + " is gone");
+    }
   }
 
   private Measurement measure(Vertx vertx, Row row) {
