@@ -65,6 +65,8 @@ final class ProposalQueue<R> {
   /** The deferred proposal for which a timer is set. */
   private @Nullable OpenProposal<R> deferred;
 
+  private long deferNanos;
+
   /**
    * Creates an empty queue.
    *
@@ -143,8 +145,10 @@ final class ProposalQueue<R> {
     if (oldest == null || !oldest.isDeferrable()) {
       return false;
     }
-    long window = Math.clamp(commitTime.nanos() / 5, DEFER_NANOS, DEFER_NANOS_MAX);
-    long remaining = window - (clock.nanoTime() - oldest.offeredNanos());
+    if (!oldest.equals(deferred)) {
+      deferNanos = Math.clamp(commitTime.nanos() / 5, DEFER_NANOS, DEFER_NANOS_MAX);
+    }
+    long remaining = deferNanos - (clock.nanoTime() - oldest.offeredNanos());
     if (remaining <= 0 || !queue.stream().allMatch(OpenProposal::isDeferrable)) {
       return false;
     }
@@ -171,7 +175,8 @@ final class ProposalQueue<R> {
     wakeUpSize = inFlight > 0 ? Integer.MAX_VALUE : 0;
     commitTime.observe(inFlight, nowNanos);
     if (inFlight > 0 && commitTime.nanos() >= SLOW_COMMIT_NANOS) {
-      wakeUpAfter.accept(BATCH_NANOS);
+      // More batches for each commit could fill the window of messages on a very slow disk.
+      wakeUpAfter.accept(Math.max(BATCH_NANOS, commitTime.nanos() / 50));
     }
   }
 

@@ -128,7 +128,7 @@ class ProposalQueueTest {
     node.propose("b");
     node.time.passMillis(0);
     propose("c");
-    node.time.passMillis(2);
+    node.time.passMillis(3);
     assertEquals(List.of(1, 1, 1), batches());
   }
 
