@@ -46,7 +46,7 @@ final class RemoteLoad {
     this.out = out;
   }
 
-  /** Prints a table. Returns whether all operations have succeeded. */
+  /** Prints a table. Returns whether each row has had successes and no failure. */
   boolean run(int threads) throws InterruptedException {
     Vertx vertx = Vertx.vertx();
     try (Lease lease = clients.getFirst().leases().grant(WAIT)) {
@@ -57,10 +57,10 @@ final class RemoteLoad {
       }
       out.println("| | Threads | Per second | Median, ms | p99, ms | Failed |");
       out.println("| --- | ---: | ---: | ---: | ---: | ---: |");
-      long failures = 0;
+      boolean succeeded = true;
       for (Row row : rows) {
         Measurement result = measure(vertx, row);
-        failures += result.failures();
+        succeeded &= result.failures() == 0 && result.perSecond() > 0;
         out.printf(
             Locale.ROOT,
             "| %s | %d | %,.0f | %.2f | %.2f | %d |%n",
@@ -72,7 +72,7 @@ final class RemoteLoad {
             result.failures());
         out.flush();
       }
-      return failures == 0;
+      return succeeded;
     } finally {
       vertx.close().await();
     }
