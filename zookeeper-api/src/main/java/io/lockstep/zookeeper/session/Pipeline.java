@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class Pipeline {
   private static final int STEP_REQUESTS = 64;
 
+  /** Bounds the age of the data and the permissions that a local read uses. */
+  private static final long STALE_MILLIS_MAX = 5_000;
+
   final RequestQueue queue;
   final WatchTable.Owner watches;
   private final LoopSessions shared;
@@ -300,6 +303,7 @@ final class Pipeline {
   private boolean isLocal(ClientRequest request) {
     return shared.parts.access().rules().localReads()
         && shared.coordinator.mayServe()
+        && shared.coordinator.local().within(STALE_MILLIS_MAX)
         && !(request instanceof ClientRequest.Sync || request instanceof ClientRequest.Login);
   }
 

@@ -5,6 +5,7 @@ import static io.lockstep.zookeeper.session.TestClient.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.http.fixture.Trio;
+import io.lockstep.http.fixture.Waiting;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.zookeeper.access.PortRules;
 import io.lockstep.zookeeper.wire.OpCode;
@@ -25,6 +26,7 @@ class LocalReadsTest {
 
   @Test
   void readMissesTheWriteOfAnotherSessionUntilASync() {
+    trio.follower.clock.stop();
     whileFollowerLags(
         () -> {
           writer.call(newNode("/new", 0));
@@ -58,6 +60,17 @@ class LocalReadsTest {
           resumed.getFirst().send(read(OpCode.EXISTS, "/new", false));
         });
     assertEquals(0, resumed.getFirst().next().error());
+  }
+
+  @Test
+  void readAtANodeThatLagsForSecondsWaitsForACurrentState() {
+    whileFollowerLags(
+        () -> {
+          writer.call(newNode("/new", 0));
+          Waiting.until("the state is old", () -> !trio.follower.coordinator.local().within(5_000));
+          reader.send(read(OpCode.EXISTS, "/new", false));
+        });
+    assertEquals(0, reader.next().error());
   }
 
   @Test
