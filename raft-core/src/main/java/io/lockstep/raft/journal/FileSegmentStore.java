@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
+import java.util.function.BooleanSupplier;
 
 /** Keeps segments in files of fixed length. All blocks are allocated when a file is created. */
 public final class FileSegmentStore extends DirectorySegmentStore {
@@ -25,18 +26,20 @@ public final class FileSegmentStore extends DirectorySegmentStore {
   }
 
   @Override
-  public AppendableSegment create(long number, int blockBytes) throws IOException {
-    return create(number, blockBytes, directory -> make(directory, number, blockBytes));
+  public AppendableSegment create(long number, int blockBytes, BooleanSupplier awaited)
+      throws IOException {
+    return create(number, blockBytes, directory -> make(directory, number, blockBytes, awaited));
   }
 
-  private AppendableSegment make(Path directory, long number, int blockBytes) throws IOException {
+  private AppendableSegment make(
+      Path directory, long number, int blockBytes, BooleanSupplier awaited) throws IOException {
     FileChannel channel =
         disk.open(
             directory.resolve(FILE),
             EnumSet.of(
                 StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
     try {
-      disk.zeroFill(channel, 0, blockBytes);
+      disk.zeroFill(channel, 0, blockBytes, awaited);
       channel.force(true);
       return new FileSegment(number, blockBytes, channel);
     } catch (IOException e) {

@@ -19,6 +19,7 @@ final class SegmentPreparation implements Runnable {
   private final AtomicBoolean begun = new AtomicBoolean();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable Result result;
+  private volatile boolean awaited;
 
   sealed interface Result {
     record Ready(AppendableSegment segment) implements Result {}
@@ -56,6 +57,7 @@ final class SegmentPreparation implements Runnable {
 
   /** Creates the segment on this thread, or waits if another thread is already creating it. */
   Result finish() throws IOException {
+    awaited = true;
     run();
     return await();
   }
@@ -65,6 +67,7 @@ final class SegmentPreparation implements Runnable {
    * returns its result instead.
    */
   @Nullable Result cancel() throws IOException {
+    awaited = true;
     return begun.compareAndSet(false, true) ? null : await();
   }
 
@@ -81,7 +84,7 @@ final class SegmentPreparation implements Runnable {
 
   private Result make() {
     try {
-      return new Result.Ready(store.create(number, blockBytes));
+      return new Result.Ready(store.create(number, blockBytes, () -> awaited));
     } catch (NoSpaceException e) {
       return new Result.NoSpace();
     } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.lockstep.raft.journal;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.spi.NoSpaceException;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Stores the segments of one log. Segments have a fixed length and are numbered from 1. Only the
@@ -24,10 +25,12 @@ public interface SegmentStore extends SegmentSource, AutoCloseable {
    * @param number higher than that of any earlier segment
    * @param blockBytes the size of the segment, at least 64 KiB and a multiple of 4 KiB. The store
    *     may use a quarter of it for its own purposes, and {@link Segment#length} may be larger.
+   * @param awaited whether the log waits for this segment. Until then, the store slows its own
+   *     writes so that they do not delay those of the log.
    * @throws NoSpaceException if the disk is full; nothing is left behind, and the store stays
    *     usable
    */
-  AppendableSegment create(long number, int blockBytes) throws IOException;
+  AppendableSegment create(long number, int blockBytes, BooleanSupplier awaited) throws IOException;
 
   /**
    * Whether segments keep the blocks that {@link #create} allocated. A copy-on-write file system

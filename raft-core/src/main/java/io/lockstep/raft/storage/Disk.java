@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Access to the file system. Tests replace it to simulate disk failures. */
 public interface Disk {
@@ -94,8 +95,12 @@ public interface Disk {
    * Writes zeroes between two positions, so that the file system allocates the blocks. Forces the
    * file after every {@link #ZERO_FILL_FORCE_BYTES}, so that a concurrent force of the log does not
    * have to wait until a whole segment is written. The caller must force the remaining bytes.
+   *
+   * @param awaited whether the log waits for this file. Forces then only prolong its wait, so they
+   *     stop.
    */
-  default void zeroFill(FileChannel channel, long from, long toExclusive) throws IOException {
+  default void zeroFill(FileChannel channel, long from, long toExclusive, BooleanSupplier awaited)
+      throws IOException {
     ByteBuffer zeroes = ByteBuffer.allocateDirect(ZERO_FILL_BYTES);
     long position = from;
     long forced = from;
@@ -103,7 +108,7 @@ public interface Disk {
     while (position < toExclusive) {
       zeroes.clear().limit((int) Math.min(ZERO_FILL_BYTES, toExclusive - position));
       position += channel.write(zeroes, position);
-      if (position - forced >= step) {
+      if (position - forced >= step && !awaited.getAsBoolean()) {
         long began = System.nanoTime();
         channel.force(false);
         // With slow forces and small steps, the log would fill a segment before the next one

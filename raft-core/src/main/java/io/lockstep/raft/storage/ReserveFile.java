@@ -50,7 +50,7 @@ final class ReserveFile {
 
   private void fill() throws IOException {
     try (FileChannel channel = disk.create(file)) {
-      disk.zeroFill(channel, 0, BYTES);
+      disk.zeroFill(channel, 0, BYTES, () -> false);
       channel.force(true);
     }
   }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A segment store that can simulate a killed process, failing forces and a full disk. */
@@ -57,12 +58,13 @@ public final class FaultyStore implements SegmentStore {
   }
 
   @Override
-  public AppendableSegment create(long number, int blockBytes) throws IOException {
+  public AppendableSegment create(long number, int blockBytes, BooleanSupplier awaited)
+      throws IOException {
     checkAlive();
     if (full) {
       throw new NoSpaceException("full");
     }
-    return new Faulty(store.create(number, blockBytes));
+    return new Faulty(store.create(number, blockBytes, awaited));
   }
 
   @Override

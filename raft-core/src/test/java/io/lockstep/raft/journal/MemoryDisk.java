@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * A disk in memory. Tests can kill its process at any operation, cut the power, and let forces fail
@@ -123,7 +124,7 @@ final class MemoryDisk implements JournalDisk {
     }
 
     @Override
-    public AppendableSegment create(long number, int blockBytes) {
+    public AppendableSegment create(long number, int blockBytes, BooleanSupplier awaited) {
       operate();
       blocks.put(number, new Block(blockBytes));
       return new Opened(number);

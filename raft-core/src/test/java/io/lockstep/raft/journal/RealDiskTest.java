@@ -59,15 +59,15 @@ class RealDiskTest {
     FailingDisk disk = new FailingDisk();
     try (SegmentStore store = new DirectoryDisk(directory, kind, disk).open()) {
       disk.writeError = "No space left on device";
-      assertThrows(NoSpaceException.class, () -> store.create(1, 64 << 10));
+      assertThrows(NoSpaceException.class, () -> store.create(1, 64 << 10, () -> false));
       assertEquals(List.of(), names(directory));
       disk.writeError = "Input/output error";
-      IOException e = assertThrows(IOException.class, () -> store.create(1, 64 << 10));
+      IOException e = assertThrows(IOException.class, () -> store.create(1, 64 << 10, () -> false));
       assertFalse(e instanceof NoSpaceException, "an error is not a full disk");
       disk.writeError = null;
       assertEquals(0, store.list().length, "unfinished segments are deleted");
       assertEquals(List.of(), names(directory));
-      store.create(2, 64 << 10).close();
+      store.create(2, 64 << 10, () -> false).close();
       assertEquals(2, store.list()[0]);
     }
   }
@@ -78,7 +78,7 @@ class RealDiskTest {
       throws IOException, InterruptedException {
     DirectoryDisk disk = new DirectoryDisk(directory, kind, Disk.LOCAL);
     try (SegmentStore store = disk.open();
-        AppendableSegment segment = store.create(1, 1 << 20)) {
+        AppendableSegment segment = store.create(1, 1 << 20, () -> false)) {
       String blocks = output("stat", "--format=%b %B", disk.file(1).toString());
       List<Long> figures = Stream.of(blocks.trim().split(" ")).map(Long::valueOf).toList();
       long allocated = figures.get(0) * figures.get(1);

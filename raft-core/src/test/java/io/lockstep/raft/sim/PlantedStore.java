@@ -5,6 +5,7 @@ import io.lockstep.raft.journal.Segment;
 import io.lockstep.raft.journal.SegmentStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Passes all calls on to real segments. Subclasses override {@link #force} or {@link #rewrite} to
@@ -31,8 +32,9 @@ class PlantedStore implements SegmentStore {
   }
 
   @Override
-  public AppendableSegment create(long number, int blockBytes) throws IOException {
-    return new OpenSegment(real.create(number, blockBytes));
+  public AppendableSegment create(long number, int blockBytes, BooleanSupplier awaited)
+      throws IOException {
+    return new OpenSegment(real.create(number, blockBytes, awaited));
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -338,7 +339,8 @@ public final class SimDisk {
     }
 
     @Override
-    public AppendableSegment create(long number, int blockBytes) throws IOException {
+    public AppendableSegment create(long number, int blockBytes, BooleanSupplier awaited)
+        throws IOException {
       if (full) {
         throw new NoSpaceException("the simulated disk is full");
       }

@@ -44,7 +44,7 @@ class SimDiskTest {
     boolean torn = false;
     for (long seed = 0; seed < 200; seed++) {
       SimDisk disk = disk(seed);
-      AppendableSegment segment = disk.segments(process).create(1, BLOCK);
+      AppendableSegment segment = disk.segments(process).create(1, BLOCK, () -> false);
       segment.append(ByteBuffer.wrap(filled(3_000, 1)));
       segment.force();
       segment.append(ByteBuffer.wrap(filled(5_000, 2)));
@@ -68,7 +68,7 @@ class SimDiskTest {
     boolean lost = false;
     for (long seed = 0; seed < 50; seed++) {
       SimDisk disk = disk(seed);
-      disk.segments(process).create(1, BLOCK).append(ByteBuffer.wrap(filled(64, 7)));
+      disk.segments(process).create(1, BLOCK, () -> false).append(ByteBuffer.wrap(filled(64, 7)));
       disk.kill();
       assertArrayEquals(filled(64, 7), read(disk, 64));
       disk.cutPower();
@@ -82,7 +82,7 @@ class SimDiskTest {
     boolean lost = false;
     for (long seed = 0; seed < 50; seed++) {
       SimDisk disk = disk(seed);
-      AppendableSegment segment = disk.segments(process).create(1, BLOCK);
+      AppendableSegment segment = disk.segments(process).create(1, BLOCK, () -> false);
       segment.append(ByteBuffer.wrap(filled(64, 7)));
       disk.failForces();
       assertThrows(IOException.class, segment::force);
@@ -94,7 +94,7 @@ class SimDiskTest {
     }
     assertTrue(lost, "a power cut can lose it after the next force");
     SimDisk disk = disk(1);
-    AppendableSegment segment = disk.segments(process).create(1, BLOCK);
+    AppendableSegment segment = disk.segments(process).create(1, BLOCK, () -> false);
     segment.append(ByteBuffer.wrap(filled(64, 7)));
     disk.failForces();
     assertThrows(IOException.class, segment::force);
@@ -110,7 +110,7 @@ class SimDiskTest {
     for (long seed = 0; seed < 100; seed++) {
       SimDisk disk = disk(seed);
       SimProcess victim = new SimProcess(0, 1);
-      AppendableSegment segment = disk.segments(victim).create(1, BLOCK);
+      AppendableSegment segment = disk.segments(victim).create(1, BLOCK, () -> false);
       disk.crashAfter(
           1,
           () -> {
@@ -144,9 +144,10 @@ class SimDiskTest {
   void aFullDiskTakesNoNewSegment() throws IOException {
     SimDisk disk = disk(1);
     disk.full(true);
-    assertThrows(NoSpaceException.class, () -> disk.segments(process).create(1, BLOCK));
+    assertThrows(
+        NoSpaceException.class, () -> disk.segments(process).create(1, BLOCK, () -> false));
     disk.full(false);
-    assertEquals(BLOCK, disk.segments(process).create(1, BLOCK).length());
+    assertEquals(BLOCK, disk.segments(process).create(1, BLOCK, () -> false).length());
     assertFalse(disk.segments(process).list().length == 0);
   }
 }

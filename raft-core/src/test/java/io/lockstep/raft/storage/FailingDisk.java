@@ -27,6 +27,9 @@ public final class FailingDisk implements Disk {
   /** The additional time of each force. */
   public volatile long forceMillis;
 
+  /** Runs before each force. */
+  public volatile Runnable onForce = () -> {};
+
   /** A disk whose forces do nothing. */
   public static FailingDisk withoutForces() {
     FailingDisk disk = new FailingDisk();
@@ -54,6 +57,7 @@ public final class FailingDisk implements Disk {
 
     @Override
     public void force(boolean metaData) throws IOException {
+      onForce.run();
       failIf(forceError);
       LockSupport.parkNanos(forceMillis * 1_000_000);
       if (!forcesSkipped) {

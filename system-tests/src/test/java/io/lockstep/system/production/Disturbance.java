@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 enum Disturbance {
   LARGE_HTTP_WRITES,
   SLOW_DISKS,
+  FLOOD_ON_SLOW_DISKS,
   CUT_OFF_LEADER,
   LARGE_GRPC_WRITES,
   LARGE_ZOOKEEPER_WRITES,
@@ -42,6 +43,7 @@ enum Disturbance {
       case SMALL_ZOOKEEPER_WRITES -> Floods.smallWrites(scene, Protocol.ZOOKEEPER);
       case LARGE_READS -> Floods.largeReads(scene);
       case SLOW_DISKS -> SlowDisks.onAllNodes(scene);
+      case FLOOD_ON_SLOW_DISKS -> SlowDisks.underLargeWrites(scene);
       case SLOW_ELECTION -> SlowDisks.duringElection(scene);
       case CUT_OFF_LEADER -> CutOffLeader.run(scene);
       case BACKUP -> Maintenance.backUp(scene);
@@ -55,7 +57,7 @@ enum Disturbance {
   Duration length() {
     return Duration.ofSeconds(
         switch (this) {
-          case LARGE_HTTP_WRITES, SLOW_DISKS -> 25;
+          case LARGE_HTTP_WRITES, SLOW_DISKS, FLOOD_ON_SLOW_DISKS -> 25;
           case CUT_OFF_LEADER, JOINING_MEMBER -> 20;
           default -> 15;
         });

@@ -22,6 +22,16 @@ final class SlowDisks {
     }
   }
 
+  /** The log fills a segment faster than the background thread creates the next one. */
+  static void underLargeWrites(Scene scene) throws Exception {
+    scene.bed().disks.set(Duration.ofMillis(200));
+    scene.bed().links.limitEachLink(2 * scene.bed().settings.bandwidth());
+    try (Load _ = scene.steadyWrites();
+        Load _ = Floods.writes(scene, Protocol.HTTP, 50, Floods.LARGE_BYTES)) {
+      Pause.of(scene.length());
+    }
+  }
+
   /** Kills the leader. The others must elect one and commit a write while their disks stay slow. */
   static void duringElection(Scene scene) throws Exception {
     TestBed bed = scene.bed();

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
@@ -70,7 +71,8 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
   }
 
   /** Creates a queue, allocates all its disk blocks, and forces it. */
-  static ChronicleSegment create(Path directory, long number, int blockBytes, Disk disk)
+  static ChronicleSegment create(
+      Path directory, long number, int blockBytes, Disk disk, BooleanSupplier awaited)
       throws IOException {
     ChronicleQueue queue = null;
     FileChannel channel = null;
@@ -92,7 +94,7 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
       channel = open(directory, "*.cq4", disk);
       int filled = (end + Disk.ZERO_FILL_BYTES) / Disk.ZERO_FILL_BYTES * Disk.ZERO_FILL_BYTES;
       new SegmentFile(number, channel).rewrite(0, Math.min(filled, channel.size()));
-      disk.zeroFill(channel, filled, channel.size());
+      disk.zeroFill(channel, filled, channel.size(), awaited);
       channel.force(true);
       try (FileChannel metadata = open(directory, "metadata.*", disk)) {
         metadata.force(true);

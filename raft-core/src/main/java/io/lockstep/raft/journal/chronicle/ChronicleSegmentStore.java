@@ -5,6 +5,7 @@ import io.lockstep.raft.journal.DirectorySegmentStore;
 import io.lockstep.raft.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keeps each segment in a Chronicle queue with one cycle. Each append is one message with several
@@ -32,10 +33,11 @@ public final class ChronicleSegmentStore extends DirectorySegmentStore {
    * itself.
    */
   @Override
-  public AppendableSegment create(long number, int blockBytes) throws IOException {
+  public AppendableSegment create(long number, int blockBytes, BooleanSupplier awaited)
+      throws IOException {
     return create(
         number,
         blockBytes / 4 * 5L + (256 << 10),
-        directory -> ChronicleSegment.create(directory, number, blockBytes, disk));
+        directory -> ChronicleSegment.create(directory, number, blockBytes, disk, awaited));
   }
 }

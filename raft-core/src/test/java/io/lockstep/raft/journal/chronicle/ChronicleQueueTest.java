@@ -32,7 +32,7 @@ class ChronicleQueueTest {
   void appendsAreAtTheReturnedPositions() throws IOException {
     Random random = new Random(1);
     try (SegmentStore store = new ChronicleSegmentStore(directory, Disk.LOCAL);
-        AppendableSegment segment = store.create(1, 256 << 10)) {
+        AppendableSegment segment = store.create(1, 256 << 10, () -> false)) {
       int appends = 0;
       int end = 0;
       while (segment.remaining() >= 8) {
@@ -57,7 +57,7 @@ class ChronicleQueueTest {
     byte[] bytes = new byte[64];
     Arrays.fill(bytes, (byte) 7);
     try (SegmentStore store = new ChronicleSegmentStore(directory, Disk.LOCAL);
-        AppendableSegment segment = store.create(12, 64 << 10)) {
+        AppendableSegment segment = store.create(12, 64 << 10, () -> false)) {
       segment.append(ByteBuffer.wrap(bytes));
     }
     try (ChronicleQueue queue =
@@ -85,7 +85,7 @@ class ChronicleQueueTest {
   @Test
   void theCycleIsFrozenAndTheFileKeepsItsLength() throws IOException {
     try (SegmentStore store = new ChronicleSegmentStore(directory, Disk.LOCAL)) {
-      AppendableSegment segment = store.create(1, 64 << 10);
+      AppendableSegment segment = store.create(1, 64 << 10, () -> false);
       long length = segment.length();
       while (segment.remaining() >= 512) {
         segment.append(ByteBuffer.wrap(new byte[512]));

@@ -30,7 +30,7 @@ class EvictedSegmentTest {
   @Test
   void aForceWritesLittleMoreThanTheAppendedBytes() throws Exception {
     try (SegmentStore store = new ChronicleSegmentStore(directory, Disk.LOCAL);
-        AppendableSegment segment = store.create(1, 8 << 20)) {
+        AppendableSegment segment = store.create(1, 8 << 20, () -> false)) {
       evict(directory);
       long before = writtenBytes();
       for (int i = 0; i < APPENDS; i++) {
