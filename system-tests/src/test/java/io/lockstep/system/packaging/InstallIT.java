@@ -143,7 +143,7 @@ class InstallIT {
           mkdir "$1"; cd "$1"
           dpkg-deb --raw-extract "$DIST/${NAME}_"*"_$1.deb" root
           tar -xzf "$DIST/$2"
-          sed -i '1c #!/bin/bash -p' "$NAME-$VERSION"/bin/lockstep*
+          sed -i '1s|.*bash.*|#!/bin/bash -p|' "$NAME-$VERSION"/bin/lockstep*
           diff -r --no-dereference "$NAME-$VERSION" "root/opt/$NAME"
           [ -x "root$(readlink root/usr/bin/lockstep)" ]
           zcat "root/usr/share/doc/$NAME/changelog.gz" | cmp - "$NAME-$VERSION/CHANGELOG.md"
