@@ -342,8 +342,12 @@ public final class Exchange {
 
   /** Runs a step that can take milliseconds: at once, or later if the loop has many of them. */
   public void runFairly(Runnable step) {
-    if (!loop.fairSteps().tryRun(step)) {
-      loop.fairSteps().defer(connection, this::isOver, () -> run(step));
+    runFairly(loop.fairSteps(), step);
+  }
+
+  private void runFairly(FairSteps<Object> steps, Runnable step) {
+    if (!steps.tryRun(step)) {
+      steps.defer(connection, this::isOver, () -> run(step));
     }
   }
 
@@ -364,7 +368,7 @@ public final class Exchange {
         tooLarge,
         body -> {
           if (body.length() > SMALL_BODY_BYTES) {
-            runFairly(() -> then.accept(body));
+            runFairly(loop.bodySteps(), () -> then.accept(body));
           } else {
             then.accept(body);
           }

@@ -18,6 +18,8 @@ import java.util.function.LongSupplier;
  * @param <C> the type of a connection
  */
 final class FairSteps<C> {
+  private static final long SHARE_NANOS_MAX = 10 * LongWork.SHARE_NANOS;
+
   private record Waiting(BooleanSupplier isOver, Runnable step) {}
 
   private final LongSupplier nanoTime;
@@ -25,6 +27,7 @@ final class FairSteps<C> {
   private final SequencedMap<C, Queue<Waiting>> waiting = new LinkedHashMap<>();
   private long usedNanos;
   private boolean scheduled;
+  private long scheduledNanos;
 
   FairSteps(LongSupplier nanoTime, Consumer<Runnable> nextTurn) {
     this.nanoTime = nanoTime;
@@ -58,10 +61,13 @@ final class FairSteps<C> {
     waiting.values().removeIf(Queue::isEmpty);
   }
 
+  /** Uploads and handshakes can make turns long. A fixed share would then starve the steps. */
   private void runTurn() {
+    long waitedNanos = nanoTime.getAsLong() - scheduledNanos;
+    long shareNanos = Math.clamp(waitedNanos / 4, LongWork.SHARE_NANOS, SHARE_NANOS_MAX);
     usedNanos = 0;
     try {
-      while (!waiting.isEmpty() && usedNanos < LongWork.SHARE_NANOS) {
+      while (!waiting.isEmpty() && usedNanos < shareNanos) {
         runTimed(this::runNext);
       }
     } finally {
@@ -93,6 +99,7 @@ final class FairSteps<C> {
   private void scheduleIfUsedUp() {
     if (!scheduled && (usedNanos >= LongWork.SHARE_NANOS || !waiting.isEmpty())) {
       scheduled = true;
+      scheduledNanos = nanoTime.getAsLong();
       nextTurn.accept(this::runTurn);
     }
   }

@@ -45,6 +45,7 @@ public final class HttpLoop {
   private final Queue<LoopTask> tasks = new ArrayDeque<>();
   private final LongWork longWork = new LongWork(System::nanoTime, this::inNextTurn);
   private final FairSteps<Object> fairSteps = new FairSteps<>(System::nanoTime, this::inNextTurn);
+  private final FairSteps<Object> bodySteps = new FairSteps<>(System::nanoTime, this::inNextTurn);
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Set<BodyReader> bodies = new LinkedHashSet<>();
   private final Set<ResponseStream> streams = new LinkedHashSet<>();
@@ -210,6 +211,7 @@ public final class HttpLoop {
   public void sweep(long nowNanos) {
     sweptNanos = nowNanos;
     fairSteps.sweep();
+    bodySteps.sweep();
     // A walk can outlast this sweep, so its steps use the time of the latest one.
     bodyWalk.start(body -> removeIfFinished(bodies, body, one -> one.expireAt(sweptNanos)));
     streamWalk.start(stream -> removeIfFinished(streams, stream, ResponseStream::sweep));
@@ -287,6 +289,11 @@ public final class HttpLoop {
 
   FairSteps<Object> fairSteps() {
     return fairSteps;
+  }
+
+  /** Large bodies have their own rotation, so that reads and ZooKeeper's pings pass them. */
+  FairSteps<Object> bodySteps() {
+    return bodySteps;
   }
 
   DateText date() {

@@ -7,7 +7,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FairStepsTest {
   private final Queue<Runnable> turns = new ArrayDeque<>();
@@ -51,5 +54,15 @@ class FairStepsTest {
     turns.remove().run();
     assertEquals(List.of("open", "open", "open"), ran);
     assertTrue(turns.isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 2", "20, 10", "1000, 20"})
+  void shareGrowsWithTheLengthOfATurnUpToALimit(long turnMillis, int expectedSteps) {
+    add("one", 100, false);
+    ran.clear();
+    now += TimeUnit.MILLISECONDS.toNanos(turnMillis);
+    turns.remove().run();
+    assertEquals(expectedSteps, ran.size());
   }
 }

@@ -169,4 +169,21 @@ class HttpLoopTest {
     Waiting.until("all have run", () -> ran.size() == 4);
     assertEquals(List.of("a", "other", "b", "done"), List.copyOf(ran));
   }
+
+  @Test
+  void smallStepPassesWaitingBodies() {
+    Queue<String> ran = new ConcurrentLinkedQueue<>();
+    loop.context()
+        .runOnContext(
+            _ -> {
+              // Uses up the time of this turn.
+              while (loop.bodySteps().tryRun(() -> {})) {
+                Thread.onSpinWait();
+              }
+              loop.bodySteps().defer("uploader", () -> false, () -> ran.add("body"));
+              loop.runFairly("holder", () -> ran.add("ping"));
+            });
+    Waiting.until("both have run", () -> ran.size() == 2);
+    assertEquals(List.of("ping", "body"), List.copyOf(ran));
+  }
 }
