@@ -45,12 +45,22 @@ final class HttpStore implements Store {
     return outcome(send("GET", "app/" + name, new byte[0]));
   }
 
+  /** The pool opens a connection for this request if all are busy, and then keeps it. */
+  @Override
+  public void connectNextClient() {
+    var _ = request("GET", "/readyz", new byte[0]);
+  }
+
   Http.Answer send(String method, String key, byte[] body) {
+    return request(method, "/v1/kv/" + key, body);
+  }
+
+  private Http.Answer request(String method, String path, byte[] body) {
     CompletableFuture<Http.Answer> answer = new CompletableFuture<>();
     // On another thread, the body could arrive before its handler is set.
     vertx.runOnContext(
         _ ->
-            exchange(method, key, body)
+            exchange(method, path, body)
                 .onComplete(answer::complete, answer::completeExceptionally));
     return answer
         .orTimeout(deadline.plusSeconds(15).toMillis(), TimeUnit.MILLISECONDS)
@@ -59,9 +69,9 @@ final class HttpStore implements Store {
         .join();
   }
 
-  private Future<Http.Answer> exchange(String method, String key, byte[] body) {
+  private Future<Http.Answer> exchange(String method, String path, byte[] body) {
     return client
-        .request(HttpMethod.valueOf(method), "/v1/kv/" + key)
+        .request(HttpMethod.valueOf(method), path)
         .map(request -> request.putHeader("Request-Timeout", deadline.toMillis() + "ms"))
         .compose(request -> request.send(Buffer.buffer(body)))
         .compose(HttpStore::read);

@@ -40,12 +40,15 @@ final class Load implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       int client = i;
       Pause.of(START_INTERVAL);
+      Store store = stores.get(client % stores.size());
+      // On a slow machine, handshakes would otherwise pile up.
+      store.connectNextClient();
       clients.add(
           Recurring.start(
               title,
               self -> {
                 long sentAt = System.nanoTime();
-                Outcome outcome = request.send(stores.get(client % stores.size()), client);
+                Outcome outcome = request.send(store, client);
                 results.add(new Result(outcome, sentAt, System.nanoTime()));
                 self.pause(outcome == Outcome.DONE ? rest.toMillis() : PAUSE_AFTER_FAILURE_MILLIS);
               }));

@@ -8,4 +8,7 @@ interface Store {
   Outcome get(String name) throws InterruptedException;
 
   void close() throws InterruptedException;
+
+  /** Returns once a further client has a connection, if clients do not share one. */
+  default void connectNextClient() {}
 }
