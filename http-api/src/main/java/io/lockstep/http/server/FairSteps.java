@@ -18,8 +18,6 @@ import java.util.function.LongSupplier;
  * @param <C> the type of a connection
  */
 final class FairSteps<C> {
-  private static final long SHARE_NANOS_MAX = 10 * LongWork.SHARE_NANOS;
-
   private record Waiting(BooleanSupplier isOver, Runnable step) {}
 
   private final LongSupplier nanoTime;
@@ -61,10 +59,8 @@ final class FairSteps<C> {
     waiting.values().removeIf(Queue::isEmpty);
   }
 
-  /** Uploads and handshakes can make turns long. A fixed share would then starve the steps. */
   private void runTurn() {
-    long waitedNanos = nanoTime.getAsLong() - scheduledNanos;
-    long shareNanos = Math.clamp(waitedNanos / 4, LongWork.SHARE_NANOS, SHARE_NANOS_MAX);
+    long shareNanos = LongWork.shareAfter(nanoTime.getAsLong() - scheduledNanos);
     usedNanos = 0;
     try {
       while (!waiting.isEmpty() && usedNanos < shareNanos) {

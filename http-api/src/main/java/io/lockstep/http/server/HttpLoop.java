@@ -337,19 +337,20 @@ public final class HttpLoop {
       oldestFirst = next;
     }
     if (!tasksScheduled) {
-      runTasks();
+      runTasks(LongWork.SHARE_NANOS);
     }
   }
 
   /** Runs the waiting tasks until the time for one turn is used up. */
-  private void runTasks() {
+  private void runTasks(long shareNanos) {
     tasksScheduled = false;
     long started = System.nanoTime();
     for (LoopTask task = tasks.poll(); task != null; task = tasks.poll()) {
       attempt("a task", task::run);
-      if (!tasks.isEmpty() && System.nanoTime() - started >= LongWork.SHARE_NANOS) {
+      if (!tasks.isEmpty() && System.nanoTime() - started >= shareNanos) {
         tasksScheduled = true;
-        inNextTurn(this::runTasks);
+        long paused = System.nanoTime();
+        inNextTurn(() -> runTasks(LongWork.shareAfter(System.nanoTime() - paused)));
         return;
       }
     }

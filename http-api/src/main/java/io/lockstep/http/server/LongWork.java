@@ -30,6 +30,14 @@ final class LongWork {
     this.nextTurn = nextTurn;
   }
 
+  /**
+   * The time budget for short tasks that have waited this long for their turn. Uploads can make
+   * turns long, and a fixed budget would then starve the responses.
+   */
+  static long shareAfter(long waitedNanos) {
+    return Math.clamp(waitedNanos / 4, SHARE_NANOS, 10 * SHARE_NANOS);
+  }
+
   /** Adds a step. It runs in a later turn, after the steps that were added before. */
   void add(Runnable step) {
     steps.add(step);
