@@ -191,7 +191,9 @@ public enum RaftBug implements PlantedBug {
   REMOVED_LEADER_GOES_ON(
       117, "all nodes come to the same state", PlantedRules.removedLeaderGoesOn()),
   TRUNCATION_KEEPS_MEMBERSHIP(
-      182, "all nodes come to the same state", PlantedRules.truncationKeepsMembership()),
+      194,
+      "all nodes come to the same state|a read sees all earlier writes",
+      PlantedRules.truncationKeepsMembership()),
 
   LEASE_SURVIVES_A_TRANSFER(336, Stale.READ, PlantedLeases.leaseSurvivesATransfer()),
   EVERY_ANSWER_RENEWS_THE_LEASE(482, Stale.READ, PlantedLeases.everyAnswerRenewsTheLease()),
