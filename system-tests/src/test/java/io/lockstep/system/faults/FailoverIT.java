@@ -36,7 +36,12 @@ import org.junit.jupiter.api.parallel.Isolated;
 @InGroup(Group.SERVER)
 class FailoverIT {
   private static final int TRIALS = Integer.getInteger("failover.trials", 3);
-  private static final int WRITES_PER_SECOND = 200;
+  private static final boolean ON_HOSTS = Boolean.getBoolean("failover.hosts");
+
+  /** Each waiting write opens a connection. More TLS handshakes would overload this JVM. */
+  private static final int TLS_WRITES_PER_SECOND = 40;
+
+  private static final int WRITES_PER_SECOND = ON_HOSTS ? TLS_WRITES_PER_SECOND : 200;
 
   /** If peers ignored refused connections, each gap would be at least this long. */
   private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofMillis(500);
@@ -52,7 +57,7 @@ class FailoverIT {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
-    if (Boolean.getBoolean("failover.hosts")) {
+    if (ON_HOSTS) {
       onHosts = FaultyCluster.onHosts(3, directory, 1);
       onHosts.start();
       cluster = onHosts.local;
@@ -75,11 +80,12 @@ class FailoverIT {
     List<Duration> gaps =
         measure(
             cluster,
+            WRITES_PER_SECOND,
             leader -> {
               leader.kill9();
               return leader::start;
             });
-    report("kill -9", gaps);
+    report("kill -9", WRITES_PER_SECOND, gaps);
     Duration median = gaps.get(gaps.size() / 2);
     assertTrue(median.compareTo(ELECTION_TIMEOUT_MIN) < 0, () -> "" + gaps);
   }
@@ -89,11 +95,12 @@ class FailoverIT {
     List<Duration> gaps =
         measure(
             cluster,
+            WRITES_PER_SECOND,
             leader -> {
               leader.signal("STOP");
               return () -> leader.signal("CONT");
             });
-    report("SIGSTOP", gaps);
+    report("SIGSTOP", WRITES_PER_SECOND, gaps);
     Duration median = gaps.get(gaps.size() / 2);
     assertTrue(median.compareTo(TWO_TIMEOUTS) < 0, () -> "" + gaps);
     assertTrue(gaps.getLast().compareTo(TWO_TIMEOUTS.multipliedBy(2)) < 0, () -> "" + gaps);
@@ -108,11 +115,12 @@ class FailoverIT {
       List<Duration> gaps =
           measure(
               own.local,
+              TLS_WRITES_PER_SECOND,
               leader -> {
                 hosts.unplug(leader);
                 return () -> hosts.plug(leader);
               });
-      report("a pulled cable", gaps);
+      report("a pulled cable", TLS_WRITES_PER_SECOND, gaps);
       assertTrue(gaps.get(gaps.size() / 2).compareTo(TWO_TIMEOUTS) < 0, () -> "" + gaps);
     }
   }
@@ -126,19 +134,24 @@ class FailoverIT {
     void back() throws Exception;
   }
 
-  private static List<Duration> measure(LocalCluster cluster, Strike strike) throws Exception {
+  private static List<Duration> measure(LocalCluster cluster, int rate, Strike strike)
+      throws Exception {
     List<TestNodeProcess> there = new CopyOnWriteArrayList<>(cluster.nodes);
     List<Duration> gaps = new ArrayList<>();
-    try (SteadyWrites writes = new SteadyWrites(WRITES_PER_SECOND, () -> there)) {
+    // Cold JVMs cannot keep the rate, so the first writes wait for each other.
+    try (SteadyWrites first = new SteadyWrites(rate, there.size(), () -> there)) {
+      await(cluster, first, 100);
+    }
+    try (SteadyWrites writes = new SteadyWrites(rate, () -> there)) {
       for (int trial = 0; trial < TRIALS; trial++) {
-        await(cluster, writes, WRITES_PER_SECOND / 2);
+        await(cluster, writes, rate / 2);
         TestNodeProcess leader = cluster.leader();
         there.remove(leader);
         await(cluster, writes, 20);
         long from = System.nanoTime();
         Return back = strike.on(leader);
         long to = System.nanoTime();
-        await(cluster, writes, WRITES_PER_SECOND);
+        await(cluster, writes, rate);
         gaps.add(writes.acknowledged().longestGap(from - 50_000_000, to + 2_000_000_000));
         try (Elections elections = Elections.watch(there, RaftOptions.LAN)) {
           back.back();
@@ -164,12 +177,12 @@ class FailoverIT {
     }
   }
 
-  private static void report(String fault, List<Duration> gaps) {
+  private static void report(String fault, int rate, List<Duration> gaps) {
     System.out.printf(
         "failover after %s, %d trials at %d writes/s: median %d ms, worst %d ms %s%n",
         fault,
         gaps.size(),
-        WRITES_PER_SECOND,
+        rate,
         gaps.get(gaps.size() / 2).toMillis(),
         gaps.getLast().toMillis(),
         gaps.stream().map(Duration::toMillis).toList());
