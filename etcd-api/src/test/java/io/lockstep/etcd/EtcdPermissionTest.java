@@ -187,7 +187,12 @@ class EtcdPermissionTest {
     http.post("/v3/lease/grant", "{\"ID\":7,\"TTL\":600}", administrator);
     try (Connection connection = http.connect()) {
       byte[] message = call.message().getBytes(StandardCharsets.UTF_8);
-      connection.send("POST", "/v3/" + call.name(), message, headers);
+      List<String> all = new ArrayList<>(List.of(headers));
+      if (call.name().startsWith("auth/")) {
+        // On a busy machine, the hash of a password can outlast the default timeout.
+        all.add("Request-Timeout: 30s");
+      }
+      connection.send("POST", "/v3/" + call.name(), message, all.toArray(String[]::new));
       // The body of a stream does not end.
       int received = connection.head().status();
       if (received != status) {
