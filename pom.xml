@@ -715,6 +715,8 @@
             <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
             <!-- Lists every switch that lacks a case, and not only those of the first file. -->
             <arg>--should-stop=ifError=FLOW</arg>
+            <!-- By default the JVM generates code for each concatenation at its first use, which delays a failover. -->
+            <arg>-XDstringConcat=inline</arg>
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>

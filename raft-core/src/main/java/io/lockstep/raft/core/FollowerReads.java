@@ -87,7 +87,10 @@ final class FollowerReads {
 
   /** Fails all pending reads, because this node no longer follows the leader. */
   void close() {
-    open.forEach(request -> member.completeAll(request.tickets(), new Outcome.NotLeader(null)));
+    // No lambda: the JVM would link it during the first election, and so delay the vote.
+    for (Request request : open) {
+      member.completeAll(request.tickets(), new Outcome.NotLeader(null));
+    }
     member.completeAll(waiting, new Outcome.NotLeader(null));
     open.clear();
     waiting = new ArrayList<>();
