@@ -11,7 +11,8 @@
 # The pipes, and their lines:
 #   signals   from the launcher to the JVM: "signal NUMBER NAME"
 #   exit      from the parent to the JVM: "exit N STATUS" of the command. Before that, start.bash
-#             writes "ready N PID PARENT DESCRIPTOR" if it is for a shard
+#             writes "ready N PID PARENT DESCRIPTOR" if it is for a shard.
+#             The JVM writes "cancel N" when the subshell for N has ended, so it reads any status first.
 #   start     from the guard to start.bash: the line that lets the command begin
 #   result    to the launcher: "started" and "done" from the JVM, and then the JVM's exit status.
 #             The JVM also writes empty lines, because bash can delay a trap until `read` returns.

@@ -42,6 +42,11 @@ final class JvmLauncher extends Launcher {
   }
 
   @Override
+  void cancelAfterReports(long command, Consumer<Event> listener) {
+    listener.accept(new Event.Cancelled(command));
+  }
+
+  @Override
   long commandPid() {
     return NO_PROCESS;
   }

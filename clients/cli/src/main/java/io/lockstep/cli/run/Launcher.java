@@ -28,6 +28,9 @@ abstract sealed class Launcher permits ScriptLauncher, JvmLauncher {
   /** Asks the parent for the process of a shard's command. A {@code Ready} event follows. */
   abstract void requestProcess(long command);
 
+  /** Passes on a {@code Cancelled} event after all reports that the command's parent has sent. */
+  abstract void cancelAfterReports(long command, Consumer<Event> listener);
+
   /** From now on, the launcher takes the death of this process for a loss of the grant. */
   abstract void reportStarted();
 

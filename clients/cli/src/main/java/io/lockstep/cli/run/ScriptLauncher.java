@@ -32,7 +32,8 @@ final class ScriptLauncher extends Launcher {
   private final WatchedProcess parent;
 
   private final long commandPid;
-  private final List<Path> reportPipes;
+  private final Path signalPipe;
+  private final Path exitPipe;
   private final Path startPipe;
   private final Path resultPipe;
 
@@ -43,7 +44,8 @@ final class ScriptLauncher extends Launcher {
     process = new WatchedProcess(Long.parseLong(words[0]));
     parent = new WatchedProcess(Long.parseLong(words[1]));
     commandPid = Long.parseLong(words[2]);
-    reportPipes = List.of(Path.of("/proc/self/fd", words[3]), Path.of("/proc/self/fd", words[4]));
+    signalPipe = Path.of("/proc/self/fd").resolve(words[3]);
+    exitPipe = Path.of("/proc/self/fd").resolve(words[4]);
     startPipe = Path.of("/proc", words[2], "fd", words[5]);
     resultPipe = Path.of("/proc", words[1], "fd", words[6]);
   }
@@ -106,7 +108,7 @@ final class ScriptLauncher extends Launcher {
     results = new FileOutputStream("/proc/self/fd/" + resultPipe.getFileName());
     Runnable onFailure = () -> listener.accept(new Event.LauncherDied());
     List<InputStream> streams = new ArrayList<>();
-    for (Path pipe : reportPipes) {
+    for (Path pipe : List.of(signalPipe, exitPipe)) {
       InputStream stream = Files.newInputStream(pipe);
       streams.add(stream);
       Threads.start("lockstep-launcher", () -> relay(stream, listener), onFailure);
@@ -131,7 +133,7 @@ final class ScriptLauncher extends Launcher {
     }
   }
 
-  private static void relay(InputStream pipe, Consumer<Event> listener) {
+  static void relay(InputStream pipe, Consumer<Event> listener) {
     try (BufferedReader reports = new BufferedReader(new InputStreamReader(pipe, US_ASCII))) {
       for (String line = reports.readLine(); line != null; line = reports.readLine()) {
         listener.accept(parseReport(line));
@@ -149,6 +151,7 @@ final class ScriptLauncher extends Launcher {
     long number = Long.parseLong(words[1]);
     return switch (words[0]) {
       case "exit" -> new Event.Exited(number, Integer.parseInt(words[2]));
+      case "cancel" -> new Event.Cancelled(number);
       case "ready" ->
           new Event.Ready(
               number,
@@ -165,6 +168,16 @@ final class ScriptLauncher extends Launcher {
       Files.writeString(startPipe, command + "\n", US_ASCII, StandardOpenOption.WRITE);
     } catch (IOException ignored) {
       // The listener learns of the parent's death, and the start queue of a missing process.
+    }
+  }
+
+  /** The event goes through the exit pipe, which may still hold the command's status. */
+  @Override
+  void cancelAfterReports(long command, Consumer<Event> listener) {
+    try {
+      Files.writeString(exitPipe, "cancel " + command + "\n", US_ASCII, StandardOpenOption.WRITE);
+    } catch (IOException noFreeDescriptor) {
+      listener.accept(new Event.Cancelled(command));
     }
   }
 

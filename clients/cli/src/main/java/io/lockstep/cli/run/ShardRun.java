@@ -118,7 +118,7 @@ final class ShardRun {
         launcher.continueIfStopped(parent);
       }
       if (ProcessHandle.of(process.parentPid()).isEmpty()) {
-        events.accept(new Event.Cancelled(number));
+        launcher.cancelAfterReports(number, events);
       }
     }
   }
