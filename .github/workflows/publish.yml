@@ -1,6 +1,6 @@
 name: Publish
 
-# The last part of a release: when a maintainer publishes the draft, this pushes the image and the chart from its files.
+# The last part of a release: when a maintainer publishes the draft, this pushes the image and the chart.
 on:
   release:
     types: [published]
@@ -64,8 +64,7 @@ jobs:
           source packaging/common.bash
           version=$(property revision)
           image=$(image_repository):$version
-          gh release download "v$version" --pattern "lockstep-chart-$version.tgz" --pattern SHA256SUMS
-          sha256sum --check --ignore-missing SHA256SUMS
+          packaging/helm/pack --for-registry .
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
           helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"

@@ -11,7 +11,7 @@ members: 3
 restartAfterUpgrade: false
 
 image:
-  # The chart of a release names the published image here.
+  # The chart in the registry names the published image here.
   repository: lockstep
   # Default: the version of the chart.
   tag: ""

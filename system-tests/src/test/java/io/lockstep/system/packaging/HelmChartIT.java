@@ -51,6 +51,14 @@ class HelmChartIT {
     assertEquals(List.of(time), distinct("(\\d{4}-\\S+ \\S+ )", listing));
   }
 
+  @Test
+  void chartFileKeepsTheDefaultImageOfTheReleasedChart() throws Exception {
+    String repository = "image: \"(.*):";
+    String released = user.run("helm template lockstep \"$FIXTURES/lockstep-chart-0.5.0.tgz\"");
+    assertEquals(List.of("lockstep"), distinct(repository, released));
+    assertEquals(List.of("lockstep"), distinct(repository, user.run(TEMPLATE)));
+  }
+
   @ParameterizedTest
   @CsvSource({"https://github.com/Acme/Locks", "https://github.com/acme/locks.git/"})
   void imageAndChartAreAtThePlaceOfTheReleaseUrl(String url) throws Exception {
@@ -59,7 +67,7 @@ class HelmChartIT {
         cd "$(mktemp -d -p .)"; mkdir packaging
         cp -rL "$TOP"/packaging/{helm,common.bash} packaging; cp "$TOP/LICENSE" .
         sed 's|<release.url>[^<]*|<release.url>%s|' "$TOP/pom.xml" > pom.xml
-        packaging/helm/pack .
+        packaging/helm/pack --for-registry .
         source packaging/common.bash; chart_repository
         """
             .formatted(url);
