@@ -11,7 +11,7 @@ package io.lockstep.kv.command;
  * object as the quota counts it.
  *
  * <pre>{@code
- * if (draft.level >= Level.SIXTH) {
+ * if (draft.level >= Level.SEVENTH) {
  * // the new rule
  * } else {
  * // what earlier programs do
@@ -49,11 +49,14 @@ public final class Level {
   /** The rules of the fifth release, which added ZooKeeper's tree and schedules of backups. */
   public static final int FIFTH = 5;
 
-  /** The rules that no release has yet, so they may still change. */
+  /** The rules of the sixth release, which added deadlocks, times of locks and large znodes. */
   public static final int SIXTH = 6;
 
+  /** The rules that no release has yet, so they may still change. */
+  public static final int SEVENTH = 7;
+
   /** The highest level that this program supports. */
-  public static final int NEWEST = SIXTH;
+  public static final int NEWEST = SEVENTH;
 
   private Level() {}
 
@@ -66,6 +69,7 @@ public final class Level {
       case FOURTH -> 14;
       case FIFTH -> 15;
       case SIXTH -> 16;
+      case SEVENTH -> 17;
       default -> throw new UnknownLevel(level);
     };
   }

@@ -70,6 +70,7 @@ class CommandTraitsTest {
     assertEquals(13, Level.formatMax(Level.THIRD));
     assertEquals(14, Level.formatMax(Level.FOURTH));
     assertEquals(15, Level.formatMax(Level.FIFTH));
+    assertEquals(16, Level.formatMax(Level.SIXTH));
   }
 
   @Test

@@ -15,6 +15,7 @@ class SectionTest {
     assertEquals(18, Section.at(Level.THIRD).size());
     assertEquals(20, Section.at(Level.FOURTH).size());
     assertEquals(22, Section.at(Level.FIFTH).size());
+    assertEquals(24, Section.at(Level.SIXTH).size());
     assertEquals(Section.ALL, Section.at(Level.NEWEST));
   }
 
