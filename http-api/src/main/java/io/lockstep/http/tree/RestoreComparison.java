@@ -74,9 +74,11 @@ final class RestoreComparison {
     if (!setsData && !setsAcl) {
       return;
     }
+    boolean aclIsDenied = setsAcl && !maySetAcl;
+    boolean dataIsDenied = setsData && !allows(Action.SET_DATA, node, current);
     if (current.content().mzxid() > seenRevision) {
       skip(node, "node-changed");
-    } else if (setsAcl && !maySetAcl || setsData && !allows(Action.SET_DATA, node, current)) {
+    } else if (aclIsDenied || dataIsDenied) {
       skip(node, "acl-denied");
     } else {
       add(
