@@ -132,13 +132,21 @@ class ThreeNodesTest {
 
   @Test
   void writeThatBeginsWithoutALeaderWaitsForTheNextOne() throws Exception {
-    network.disconnect(leader.id);
-    Response written = follower.client().put("/v1/kv/late", "x", "Request-Timeout: 20s");
-    // The outcome is unknown if the follower sent the write to the disconnected leader.
-    assertTrue(written.status() == 201 || written.status() == 504, written.text());
-    if (written.status() == 201) {
-      assertEquals("x", follower.client().get("/v1/kv/late?raw").text());
+    nodes.forEach(node -> network.disconnect(node.id));
+    Waiting.until(
+        "no node knows a leader",
+        () -> nodes.stream().allMatch(node -> node.raft.status().leader() == null));
+    try (RawHttpClient.Connection connection = follower.client().connect()) {
+      int before = follower.coordinator.openRequests().outstanding();
+      connection.send("PUT", "/v1/kv/late", new byte[] {'x'}, "Request-Timeout: 20s");
+      Waiting.until(
+          "the write waits", () -> follower.coordinator.openRequests().outstanding() > before);
+      nodes.stream().filter(node -> node != leader).forEach(node -> network.reconnect(node.id));
+      Response written = connection.answer(false);
+      assertEquals(201, written.status(), written.text());
+      assertNotEquals(leader.id.text(), written.header("Lockstep-Leader"));
     }
+    assertEquals("x", follower.client().get("/v1/kv/late?raw").text());
   }
 
   @Test
