@@ -3,8 +3,6 @@ package io.lockstep.http;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,7 +15,7 @@ import java.util.Properties;
  * {@code /docs}: the OpenAPI document as a Swagger UI page. A content security policy lets the
  * browser load only files of this node.
  */
-public final class DocsResource implements Resource {
+public final class DocsResource {
   /** The route. */
   public static final String PATH = "/docs";
 
@@ -44,18 +42,11 @@ public final class DocsResource implements Resource {
     }
   }
 
-  @Override
-  public boolean isPublic() {
-    return true;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /docs");
-    AllowedMethods.readOnly(exchange);
+    exchange.refuseBody();
     exchange.query().finish();
-    String path = exchange.target().path();
-    StaticFile file = files.get(path.equals(PATH) ? "" : path.substring(PREFIX.length()));
+
+    StaticFile file = files.get(exchange.parameter().raw());
     if (file == null) {
       exchange.problem(Problem.of(ProblemCode.NO_SUCH_ROUTE, "the documentation has no such file"));
       return;

@@ -8,6 +8,7 @@ import io.lockstep.http.connection.ClientLimits;
 import io.lockstep.http.connection.ConnectionLimit;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.locks.KeyRing;
+import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.AccessControl;
 import io.lockstep.http.server.AccessOptions;
 import io.lockstep.http.server.ClusterDirectory;
@@ -61,7 +62,7 @@ public final class HttpService {
   private final ServerContext parts;
   private final ClientLimits limits;
   private final PortProtocol protocol;
-  private final RouteTable routes;
+  private final RouteTable.Shared routes;
   private final AtomicInteger watches = new AtomicInteger();
   private final List<HttpServerVerticle> verticles = new CopyOnWriteArrayList<>();
   private final List<String> deployments = new CopyOnWriteArrayList<>();
@@ -104,7 +105,7 @@ public final class HttpService {
     Backups backups = new Backups(vertx, coordinator, directory);
     this.protocol = protocol;
     this.routes =
-        new RouteTable(
+        new RouteTable.Shared(
             coordinator,
             directory,
             keys,
@@ -303,7 +304,7 @@ public final class HttpService {
       HttpOptions serverOptions, ServerContext context, ClientLimits limit, SocketAddress at) {
     HttpServerVerticle verticle =
         new HttpServerVerticle(
-            serverOptions, context, limit, this::clientUrl, at, protocol, routes::newRouter);
+            serverOptions, context, limit, this::clientUrl, at, protocol, this::newRouter);
     verticles.add(verticle);
     return verticle;
   }
@@ -314,5 +315,9 @@ public final class HttpService {
         .map(MemberInfo::client)
         .findFirst()
         .orElse("");
+  }
+
+  Router newRouter(HttpLoop loop) {
+    return RouteTable.newRouter(routes, loop);
   }
 }

@@ -3,8 +3,6 @@ package io.lockstep.http;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -13,7 +11,7 @@ import io.vertx.core.http.HttpHeaders;
  * {@code /}: a text that lists the main pages. A browser gets the console instead: a page for
  * operators.
  */
-public final class RootResource implements Resource {
+public final class RootResource {
   /** The route. */
   public static final String PATH = "/";
 
@@ -30,15 +28,8 @@ public final class RootResource implements Resource {
 
   private final StaticFile console = DocsResource.console();
 
-  @Override
-  public boolean isPublic() {
-    return true;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /");
-    AllowedMethods.readOnly(exchange);
+    exchange.refuseBody();
     exchange.query().finish();
     exchange.varies(HeaderNames.ACCEPT);
     if (AcceptHeader.prefersSecond(exchange.list(HttpHeaders.ACCEPT), "text/plain", "text/html")) {

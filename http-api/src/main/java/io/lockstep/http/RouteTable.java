@@ -1,5 +1,14 @@
 package io.lockstep.http;
 
+import static io.lockstep.http.resource.PathRules.DEFAULT;
+import static io.lockstep.http.resource.PathRules.JSON;
+import static io.lockstep.http.resource.PathRules.Option.HEALTH_CHECK;
+import static io.lockstep.http.resource.PathRules.Option.LOCAL;
+import static io.lockstep.http.resource.PathRules.Option.NO_HEAD;
+import static io.lockstep.http.resource.PathRules.Option.PUBLIC;
+import static io.lockstep.http.resource.PathRules.Option.SEPARATE_VERBS;
+import static io.lockstep.http.shards.ShardsResource.withBody;
+
 import io.lockstep.http.cluster.BackupResource;
 import io.lockstep.http.cluster.BackupSchedulesResource;
 import io.lockstep.http.cluster.Backups;
@@ -18,11 +27,14 @@ import io.lockstep.http.cluster.RevisionResource;
 import io.lockstep.http.cluster.UpgradeResource;
 import io.lockstep.http.keys.ChangesResource;
 import io.lockstep.http.keys.CountersResource;
-import io.lockstep.http.keys.KvResource;
+import io.lockstep.http.keys.KvDelete;
+import io.lockstep.http.keys.KvGet;
+import io.lockstep.http.keys.KvPut;
 import io.lockstep.http.keys.RevertResource;
 import io.lockstep.http.keys.TouchResource;
 import io.lockstep.http.keys.TxnResource;
 import io.lockstep.http.keys.UndoResource;
+import io.lockstep.http.leases.LeasePages;
 import io.lockstep.http.leases.LeasesResource;
 import io.lockstep.http.locks.FencesResource;
 import io.lockstep.http.locks.GrantSigner;
@@ -30,29 +42,39 @@ import io.lockstep.http.locks.IdsResource;
 import io.lockstep.http.locks.JwksResource;
 import io.lockstep.http.locks.KeyRing;
 import io.lockstep.http.locks.LatchesResource;
+import io.lockstep.http.locks.ListPage;
 import io.lockstep.http.locks.ListResource;
 import io.lockstep.http.locks.LockReportsResource;
 import io.lockstep.http.locks.LocksResource;
-import io.lockstep.http.locks.MultiLocksResource;
 import io.lockstep.http.locks.OnceResource;
+import io.lockstep.http.locks.PrimitiveLists;
 import io.lockstep.http.locks.WorkerIdsResource;
 import io.lockstep.http.quotas.QuotasResource;
 import io.lockstep.http.quotas.UsageResource;
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.PathRules;
 import io.lockstep.http.resource.ProblemsResource;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.RequestsResource;
 import io.lockstep.http.resource.Router;
+import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.AccessControl;
 import io.lockstep.http.server.ClusterDirectory;
+import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.shards.ShardsResource;
+import io.lockstep.http.shards.WorkerRequests;
 import io.lockstep.http.tree.HoldersResource;
 import io.lockstep.http.tree.ImportResource;
 import io.lockstep.http.tree.SessionsResource;
 import io.lockstep.http.tree.SizesResource;
 import io.lockstep.http.tree.SubtreesResource;
 import io.lockstep.http.tree.ZnodeChangesResource;
+import io.lockstep.http.tree.ZnodeEditRequests;
 import io.lockstep.http.tree.ZnodeRestoreResource;
 import io.lockstep.http.tree.ZnodeRevertResource;
 import io.lockstep.http.tree.ZnodesResource;
@@ -65,141 +87,331 @@ import io.lockstep.http.watch.MultiWatchResource;
 import io.lockstep.http.watch.WatchHub;
 import io.lockstep.http.watch.WatchResource;
 import io.lockstep.kv.command.LockKind;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.service.Coordinator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
-/** Creates the resources of each event loop from the objects that all loops share. */
-record RouteTable(
-    Coordinator coordinator,
-    ClusterDirectory directory,
-    KeyRing keys,
-    MetricsResource metrics,
-    Diagnostics diagnostics,
-    AccessControl accessControl,
-    Backups backups,
-    PortProtocol.Routes protocolRoutes,
-    AtomicInteger watches,
-    List<String> warnings) {
-  Router newRouter(HttpLoop loop) {
-    Mutations mutations = new Mutations(coordinator);
-    Reads reads = new Reads(coordinator);
-    WatchHub hub =
-        new WatchHub(
-            new HttpWatchLoop(loop), loop.options().times().progressMillis(), coordinator, watches);
-    Router router = newApiRouter(mutations, reads, hub);
-    ListResource.addTo(router, reads);
-    LockReportsResource.addTo(router, coordinator, reads);
-    addTreeRoutes(router, mutations, reads);
-    UsageResource usage = new UsageResource(reads, accessControl.quotas());
-    router
-        .exact(HistoryResource.PATH, new HistoryResource(coordinator, mutations))
-        .exact(DiagnosticsResource.PATH, new DiagnosticsResource(diagnostics))
-        .exact(MetricsResource.PATH, metrics)
-        .exact(UsageResource.USAGE, usage)
-        .exact(UsageResource.QUOTAS, usage)
-        .prefix(QuotasResource.PREFIXES, new QuotasResource(mutations))
-        .prefix(QuotasResource.USERS, new QuotasResource(mutations));
-    router.wrap(LeaderRedirect::appliesTo, new LeaderRedirect(coordinator, directory)::wrap);
-    DocsResource docs = new DocsResource();
-    router
-        .exact(RootResource.PATH, new RootResource())
-        .exact(OpenApiResource.PATH, new OpenApiResource())
-        .exact(DocsResource.PATH, docs)
-        .prefix(DocsResource.PREFIX, docs);
-    protocolRoutes.addTo(router, loop, reads, hub);
-    return router;
+/**
+ * The operations of the HTTP API, one in each row. {@link Router#add} explains a row. The header
+ * {@code Allow} and the error for an unknown verb follow the order of the rows.
+ */
+final class RouteTable {
+  private static final PathRules KEY = DEFAULT.refusing(UnsupportedHeaders.NOTHING);
+  private static final PathRules CONDITIONAL = JSON.refusing(UnsupportedHeaders.NOTHING);
+  private static final PathRules TOUCH = JSON.refusing(UnsupportedHeaders.OF_TOUCH);
+  private static final PathRules ALL_LOCKS = DEFAULT.beforeVerb(AcceptHeader::json);
+  private static final PathRules LOCK =
+      DEFAULT.beforeMethod(LocksResource::checkAccept).beforeVerb(Keys::nameOf);
+  private static final PathRules WATCH = DEFAULT.with(LOCAL, NO_HEAD);
+  private static final PathRules WATCHES = WATCH.refusing(UnsupportedHeaders.NOTHING);
+  private static final PathRules IMPORT = JSON.refusing(UnsupportedHeaders.OF_IMPORT);
+  private static final PathRules STATUS =
+      DEFAULT.with(LOCAL, SEPARATE_VERBS).refusing(UnsupportedHeaders.OF_CLUSTER);
+  private static final PathRules CLUSTER = JSON.refusing(UnsupportedHeaders.OF_CLUSTER);
+  private static final PathRules ACCESS = JSON.refusing(UnsupportedHeaders.OF_ACCESS);
+  private static final PathRules ROLE = ACCESS.beforeMethod(AccessChanges::nameOf);
+  private static final PathRules AUTH = ACCESS.with(LOCAL);
+  private static final PathRules QUOTA = JSON.refusing(UnsupportedHeaders.OF_QUOTAS);
+  private static final PathRules NODE = DEFAULT.with(LOCAL);
+  private static final PathRules PAGE = NODE.with(PUBLIC);
+  private static final PathRules HEALTH = PAGE.with(HEALTH_CHECK);
+
+  /** The objects that all event loops share. */
+  record Shared(
+      Coordinator coordinator,
+      ClusterDirectory directory,
+      KeyRing keys,
+      MetricsResource metrics,
+      Diagnostics diagnostics,
+      AccessControl accessControl,
+      Backups backups,
+      PortProtocol.Routes protocolRoutes,
+      AtomicInteger watches,
+      List<String> warnings) {}
+
+  private final Shared shared;
+  private final Coordinator coordinator;
+  private final ClusterDirectory directory;
+  private final Mutations mutations;
+  private final Reads reads;
+  private final GrantSigner signer;
+  private final WatchHub hub;
+  private final Router router;
+
+  private RouteTable(Shared shared, HttpLoop loop) {
+    this.shared = shared;
+    coordinator = shared.coordinator();
+    directory = shared.directory();
+    mutations = new Mutations(coordinator);
+    reads = new Reads(coordinator);
+    signer = new GrantSigner(coordinator, directory, shared.keys());
+    long progressMillis = loop.options().times().progressMillis();
+    hub = new WatchHub(new HttpWatchLoop(loop), progressMillis, coordinator, shared.watches());
+    router = new Router(new LeaderRedirect(coordinator, directory)::redirect);
   }
 
-  private Router newKeyRouter(Mutations mutations, Reads reads, WatchHub hub) {
-    KvResource kv = new KvResource(coordinator, mutations, reads, hub);
-    return new Router()
-        .prefix(KvResource.PREFIX, kv)
-        .exact("/v1/kv", kv)
-        .prefix(TouchResource.PREFIX, new TouchResource(mutations))
-        .exact("/v1/touch", new TouchResource(mutations))
-        .prefix(ChangesResource.PREFIX, new ChangesResource(reads))
-        .exact(ChangesResource.PATH, new ChangesResource(reads));
+  /** Creates the resources of one event loop, and their router. */
+  static Router newRouter(Shared shared, HttpLoop loop) {
+    RouteTable table = new RouteTable(shared, loop);
+    table.addKeys();
+    table.addLeases();
+    table.addLocks();
+    table.addWatches();
+    table.addPrimitives();
+    table.addShards();
+    table.addHistory();
+    table.addTree();
+    table.addCluster();
+    table.addBackups();
+    table.addUsers();
+    table.addQuotas();
+    table.addNodePages();
+    table.addMisspelledPaths();
+    shared.protocolRoutes().addTo(table.router, loop, table.reads, table.hub);
+    return table.router;
   }
 
-  private void addTreeRoutes(Router router, Mutations mutations, Reads reads) {
-    router
-        .prefix(ZnodesResource.PREFIX, new ZnodesResource(coordinator, mutations, reads))
-        .prefix(SubtreesResource.PREFIX, new SubtreesResource(mutations, reads))
-        .prefix(
-            ZnodeRestoreResource.PREFIX, new ZnodeRestoreResource(coordinator, mutations, reads))
-        .exact(
-            ImportResource.IMPORT,
-            new ImportResource(ImportResource.IMPORT, coordinator, mutations, reads))
-        .exact(
-            ImportResource.COMPARE,
-            new ImportResource(ImportResource.COMPARE, coordinator, mutations, reads))
-        .prefix(SizesResource.PREFIX, new SizesResource(reads))
-        .prefix(HoldersResource.PREFIX, new HoldersResource(reads))
-        .prefix(ZnodeChangesResource.PREFIX, new ZnodeChangesResource(reads))
-        .prefix(ZnodeRevertResource.PREFIX, new ZnodeRevertResource(mutations, reads))
-        .prefix(SessionsResource.PREFIX, new SessionsResource(mutations, reads))
-        .exact(SessionsResource.PATH, new SessionsResource(mutations, reads));
+  private void addKeys() {
+    var get = new KvGet(reads, hub);
+    var put = new KvPut(coordinator, mutations);
+    var delete = new KvDelete(mutations);
+    var touch = new TouchResource(mutations);
+    add("GET /v1/kv/*", KEY, get::serve);
+    add("PUT /v1/kv/*", KEY, put::serve);
+    add("DELETE /v1/kv/*", KEY, delete::serve);
+    add("GET /v1/kv", KEY, get::serve);
+    add("PUT /v1/kv", KEY, put::serve);
+    add("DELETE /v1/kv", KEY, delete::serve);
+    add("POST /v1/touch/*", TOUCH, touch::serve);
+    add("POST /v1/touch", TOUCH, touch::serve);
+    add("POST /v1/txn", CONDITIONAL, new TxnResource(coordinator, mutations)::serve);
+    add("POST /v1/counters/{name}:add", CONDITIONAL, new CountersResource(mutations)::serve);
   }
 
-  private Router newApiRouter(Mutations mutations, Reads reads, WatchHub hub) {
-    WatchResource watch = new WatchResource(coordinator, directory, reads, hub);
-    HealthResource health = new HealthResource(coordinator);
-    UpgradeResource upgrade = new UpgradeResource(coordinator, mutations, reads);
-    GrantSigner grants = new GrantSigner(coordinator, directory, keys);
-    AccessChanges access = new AccessChanges(coordinator, mutations);
-    return newKeyRouter(mutations, reads, hub)
-        .prefix(LeasesResource.PATH, new LeasesResource(coordinator, mutations, reads))
-        .prefix(
-            LocksResource.LOCKS,
-            new LocksResource(LockKind.LOCK, coordinator, mutations, reads, grants))
-        .exact(MultiLocksResource.PATH, new MultiLocksResource(coordinator, reads, grants))
-        .exact(MultiLocksResource.PLAIN_PATH, new MultiLocksResource(coordinator, reads, grants))
-        .prefix(
-            LocksResource.ELECTIONS,
-            new LocksResource(LockKind.ELECTION, coordinator, mutations, reads, grants))
-        .prefix(
-            LocksResource.SEMAPHORES,
-            new LocksResource(LockKind.SEMAPHORE, coordinator, mutations, reads, grants))
-        .prefix(WatchResource.PREFIX, watch)
-        .exact(TxnResource.PATH, new TxnResource(coordinator, mutations))
-        .prefix(RevertResource.PREFIX, new RevertResource(mutations, reads))
-        .prefix(UndoResource.PREFIX, new UndoResource(coordinator, mutations, reads))
-        .prefix(CountersResource.PREFIX, new CountersResource(mutations))
-        .prefix(IdsResource.PREFIX, new IdsResource(mutations))
-        .prefix(LatchesResource.PREFIX, new LatchesResource(coordinator, mutations, reads))
-        .prefix(OnceResource.PREFIX, new OnceResource(coordinator, mutations, reads))
-        .prefix(ShardsResource.PREFIX, new ShardsResource(coordinator, mutations, reads, grants))
-        .exact(ShardsResource.PATH, ShardsResource.list(reads))
-        .prefix(WorkerIdsResource.PREFIX, new WorkerIdsResource(coordinator, mutations))
-        .prefix(FencesResource.PREFIX, new FencesResource(mutations, reads))
-        .exact(MultiWatchResource.PATH, new MultiWatchResource(coordinator, reads, hub, watch))
-        .prefix(RequestsResource.PREFIX, new RequestsResource(reads))
-        .exact(
-            ClusterResource.PATH,
-            new ClusterResource(
-                coordinator,
-                directory,
-                new LeadershipTransferResource(coordinator),
-                new ClusterSettingsResource(coordinator, directory),
-                upgrade,
-                warnings))
-        .prefix(MembersResource.PATH, new MembersResource(coordinator, directory))
-        .exact(LeadershipTransferResource.PATH, new LeadershipTransferResource(coordinator))
-        .exact(ClusterSettingsResource.PATH, new ClusterSettingsResource(coordinator, directory))
-        .exact(UpgradeResource.PATH, upgrade)
-        .exact(RevisionResource.PATH, new RevisionResource(mutations))
-        .exact(LimitsResource.PATH, new LimitsResource(coordinator, mutations, reads))
-        .prefix(UsersResource.PATH, new UsersResource(access, reads))
-        .prefix(RolesResource.PATH, new RolesResource(access, reads))
-        .exact(AuthResource.PATH, new AuthResource(access, reads, accessControl.refused()))
-        .prefix(ProblemsResource.PATH, new ProblemsResource())
-        .exact(JwksResource.PATH, new JwksResource(reads))
-        .exact(BackupResource.PATH, new BackupResource(backups, directory, reads))
-        .prefix(
-            BackupSchedulesResource.PREFIX,
-            new BackupSchedulesResource(mutations, reads, coordinator::wallMillis))
-        .exact(HealthResource.LIVE, health)
-        .exact(HealthResource.READY, health);
+  private void addLeases() {
+    var leases = new LeasesResource(coordinator, mutations, reads);
+    add("GET /v1/leases", JSON, new LeasePages(reads)::serve);
+    add("POST /v1/leases", JSON, leases::grant);
+    add("POST /v1/leases:renew", JSON, leases::renewMany);
+    add("GET /v1/leases/{id}", JSON, leases::show);
+    add("POST /v1/leases/{id}:renew", JSON, leases::renew);
+    add("DELETE /v1/leases/{id}", JSON, leases::revoke);
+  }
+
+  private void addLocks() {
+    var locks = new LocksResource(LockKind.LOCK, coordinator, mutations, reads, signer);
+    var elections = new LocksResource(LockKind.ELECTION, coordinator, mutations, reads, signer);
+    var semaphores = new LocksResource(LockKind.SEMAPHORE, coordinator, mutations, reads, signer);
+    var reports = new LockReportsResource(coordinator, reads);
+    add("GET /v1/locks", ALL_LOCKS, ListResource.of(reads, LockKind.LOCK)::serve);
+    add("POST /v1/locks:acquire", JSON, locks::acquireTogether);
+    add("GET /v1/locks/{name}", LOCK, locks::get);
+    add("POST /v1/locks/{name}:acquire", LOCK, locks::acquire);
+    add("POST /v1/locks/{name}:release", LOCK, locks::release);
+    add("POST /v1/locks/{name}:renew", LOCK, locks::renew);
+    add("DELETE /v1/locks/{name}", LOCK, locks::delete);
+    add("GET /v1/elections", JSON, ListResource.of(reads, LockKind.ELECTION)::serve);
+    add("GET /v1/elections/{name}", LOCK, elections::get);
+    add("POST /v1/elections/{name}:campaign", LOCK, elections::acquire);
+    add("POST /v1/elections/{name}:renew", LOCK, elections::renew);
+    add("POST /v1/elections/{name}:proclaim", LOCK, elections::proclaim);
+    add("POST /v1/elections/{name}:transfer", LOCK, elections::transfer);
+    add("POST /v1/elections/{name}:resign", LOCK, elections::release);
+    add("DELETE /v1/elections/{name}", LOCK, elections::delete);
+    add("GET /v1/semaphores", JSON, ListResource.of(reads, LockKind.SEMAPHORE)::serve);
+    add("GET /v1/semaphores/{name}", LOCK, semaphores::get);
+    add("POST /v1/semaphores/{name}:acquire", LOCK, semaphores::acquire);
+    add("POST /v1/semaphores/{name}:release", LOCK, semaphores::release);
+    add("POST /v1/semaphores/{name}:renew", LOCK, semaphores::renew);
+    add("DELETE /v1/semaphores/{name}", LOCK, semaphores::delete);
+    add("GET /v1/lock-reports/problems", JSON, reports::problems);
+    add("GET /v1/lock-reports/top", JSON, reports::top);
+    add("GET /v1/lock-reports/timeline", JSON, reports::timeline);
+    add("GET /.well-known/jwks.json", JSON.with(PUBLIC, LOCAL), new JwksResource(reads)::serve);
+  }
+
+  private void addWatches() {
+    var one = new WatchResource(coordinator, directory, reads, hub);
+    var several = new MultiWatchResource(coordinator, reads, hub, one);
+    add("GET /v1/watch/*", WATCH, one::serve);
+    add("GET /v1/watch", WATCHES, one::serve);
+    add("POST /v1/watch", WATCHES, several::serve);
+  }
+
+  private void addPrimitives() {
+    var latches = new LatchesResource(coordinator, mutations, reads);
+    var once = new OnceResource(coordinator, mutations, reads);
+    var workerIds = new WorkerIdsResource(coordinator, mutations);
+    var fences = new FencesResource(mutations, reads);
+    add("GET /v1/ids", JSON, list(ObjectKind.SEQUENCE, PrimitiveLists::sequences));
+    add("POST /v1/ids/{name}:next", JSON, new IdsResource(mutations)::serve);
+    add("GET /v1/latches", JSON, list(ObjectKind.LATCH, PrimitiveLists::latches));
+    add("GET /v1/latches/{name}", JSON, latches::show);
+    add("POST /v1/latches/{name}:arrive", JSON, latches::arrive);
+    add("DELETE /v1/latches/{name}", JSON, latches::remove);
+    add("GET /v1/once", JSON, list(ObjectKind.ONCE, PrimitiveLists::onces));
+    add("GET /v1/once/{name}", JSON, once::show);
+    add("POST /v1/once/{name}:claim", JSON, once::claim);
+    add("POST /v1/once/{name}:done", JSON, once::finish);
+    add("DELETE /v1/once/{name}", JSON, once::remove);
+    add("GET /v1/worker-ids", JSON, list(ObjectKind.WORKER, PrimitiveLists::pools));
+    add("POST /v1/worker-ids/{pool}:lease", JSON, workerIds::lease);
+    add("DELETE /v1/worker-ids/{pool}", JSON, workerIds::remove);
+    add("GET /v1/fences", JSON, list(ObjectKind.FENCE, PrimitiveLists::fences));
+    add("GET /v1/fences/{resource}", JSON, fences::show);
+    add("POST /v1/fences/{resource}:advance", JSON, fences::advance);
+  }
+
+  private void addShards() {
+    var groups = new ShardsResource(mutations, reads);
+    var workers = new WorkerRequests(coordinator, mutations, reads, signer);
+    add("GET /v1/shards", JSON, ShardsResource.list(reads)::serve);
+    add("GET /v1/shards/{group}", JSON, groups::show);
+    add("POST /v1/shards/{group}:join", JSON, withBody(workers::join));
+    add("POST /v1/shards/{group}:release", JSON, withBody(workers::release));
+    add("POST /v1/shards/{group}:give-back", JSON, withBody(workers::giveBack));
+    add("POST /v1/shards/{group}:sign", JSON, withBody(workers::sign));
+    add("POST /v1/shards/{group}:resize", JSON, withBody(groups::resize));
+    add("POST /v1/shards/{group}:remove", JSON, withBody(groups::remove));
+    add("POST /v1/shards/{group}:drain", JSON, withBody(groups::drain));
+    add("DELETE /v1/shards/{group}", JSON, groups::delete);
+  }
+
+  private void addHistory() {
+    var changes = new ChangesResource(reads);
+    var revert = new RevertResource(mutations, reads);
+    var undo = new UndoResource(coordinator, mutations, reads);
+    add("GET /v1/changes", JSON, changes::serve);
+    add("GET /v1/changes/*", JSON, changes::serve);
+    add("GET /v1/revert/*", DEFAULT, revert::preview);
+    add("POST /v1/revert/*", DEFAULT, revert::revert);
+    add("GET /v1/undo/*", DEFAULT, undo::preview);
+    add("POST /v1/undo/*", DEFAULT, undo::undo);
+    add("GET /v1/requests/*", DEFAULT, new RequestsResource(reads)::serve);
+  }
+
+  private void addTree() {
+    var edits = new ZnodeEditRequests(coordinator, mutations, reads);
+    var subtrees = new SubtreesResource(mutations, reads);
+    var revert = new ZnodeRevertResource(mutations, reads);
+    var restore = new ZnodeRestoreResource(coordinator, mutations, reads);
+    var imports = new ImportResource(coordinator, mutations, reads);
+    var sessions = new SessionsResource(mutations, reads);
+    add("GET /v1/tree/nodes/*", DEFAULT, new ZnodesResource(reads)::show);
+    add("POST /v1/tree/nodes/*", DEFAULT, edits::create);
+    add("PUT /v1/tree/nodes/*", DEFAULT, edits::set);
+    add("DELETE /v1/tree/nodes/*", DEFAULT, edits::delete);
+    add("GET /v1/tree/subtrees/*", DEFAULT, subtrees::preview);
+    add("DELETE /v1/tree/subtrees/*", DEFAULT, subtrees::delete);
+    add("GET /v1/tree/sizes/*", DEFAULT, new SizesResource(reads)::serve);
+    add("GET /v1/tree/holders/*", DEFAULT, new HoldersResource(reads)::serve);
+    add("GET /v1/tree/changes/*", DEFAULT, new ZnodeChangesResource(reads)::serve);
+    add("GET /v1/tree/revert/*", DEFAULT, revert::preview);
+    add("POST /v1/tree/revert/*", DEFAULT, revert::revert);
+    add("POST /v1/tree/restore/*", JSON, restore::serve);
+    add("POST /v1/tree/import", IMPORT, imports::insert);
+    add("POST /v1/tree/compare", IMPORT, imports::compare);
+    add("GET /v1/tree/sessions", DEFAULT, sessions::list);
+    add("GET /v1/tree/sessions/{id}", DEFAULT, sessions::show);
+    add("DELETE /v1/tree/sessions/{id}", DEFAULT, sessions::remove);
+  }
+
+  private void addCluster() {
+    var status = new ClusterResource(coordinator, directory, shared.warnings());
+    var transfer = new LeadershipTransferResource(coordinator);
+    var settings = new ClusterSettingsResource(coordinator, directory);
+    var upgrade = new UpgradeResource(coordinator, mutations, reads);
+    var members = new MembersResource(coordinator, directory);
+    var limits = new LimitsResource(coordinator, mutations, reads);
+    add("GET /v1/cluster", STATUS, status::show);
+    add("POST /v1/cluster:transfer-leadership", CLUSTER, transfer::serve);
+    add("POST /v1/cluster:configure", CLUSTER, settings::serve);
+    add("POST /v1/cluster:upgrade", CLUSTER, upgrade::serve);
+    add("POST /v1/cluster/members", CLUSTER, members::add);
+    add("POST /v1/cluster/members/{id}:promote", CLUSTER, members::promote);
+    add("DELETE /v1/cluster/members/{id}", CLUSTER, members::remove);
+    add("POST /v1/cluster/revision", CLUSTER, new RevisionResource(mutations)::serve);
+    add("DELETE /v1/cluster/history", CLUSTER, new HistoryResource(coordinator, mutations)::serve);
+    add("GET /v1/cluster/limits", JSON, limits::get);
+    add("POST /v1/cluster/limits", JSON, limits::set);
+  }
+
+  private void addBackups() {
+    var schedules = new BackupSchedulesResource(mutations, reads, coordinator::wallMillis);
+    add("GET /v1/backup", NODE, new BackupResource(shared.backups(), directory, reads)::serve);
+    add("GET /v1/backup-schedules/{name}", JSON, schedules::get);
+    add("POST /v1/backup-schedules/{name}:claim", JSON, schedules::claim);
+    add("POST /v1/backup-schedules/{name}:report", JSON, schedules::report);
+    add("DELETE /v1/backup-schedules/{name}", JSON, schedules::retire);
+  }
+
+  private void addUsers() {
+    var changes = new AccessChanges(coordinator, mutations);
+    var users = new UsersResource(changes, reads);
+    var roles = new RolesResource(changes, reads);
+    var auth = new AuthResource(changes, reads, shared.accessControl().refused());
+    add("GET /v1/users", ACCESS, users::list);
+    add("GET /v1/users/{name}", ACCESS, users::show);
+    add("PUT /v1/users/{name}", ACCESS, users::put);
+    add("POST /v1/users/{name}:issue", ACCESS, users::issue);
+    add("DELETE /v1/users/{name}", ACCESS, users::delete);
+    add("GET /v1/roles", ACCESS, roles::list);
+    add("GET /v1/roles/{name}", ROLE, roles::show);
+    add("PUT /v1/roles/{name}", ROLE, roles::put);
+    add("DELETE /v1/roles/{name}", ROLE, roles::delete);
+    add("GET /v1/auth", AUTH, auth::get);
+    add("POST /v1/auth", AUTH, auth::set);
+  }
+
+  private void addQuotas() {
+    var usage = new UsageResource(reads, shared.accessControl().quotas());
+    var prefixes = new QuotasResource(QuotaSubject.Kind.PREFIX, mutations);
+    var users = new QuotasResource(QuotaSubject.Kind.USER, mutations);
+    add("GET /v1/usage", JSON, usage::usage);
+    add("GET /v1/quotas", JSON, usage::quotas);
+    add("PUT /v1/quotas/prefixes/{prefix}", QUOTA, prefixes::put);
+    add("DELETE /v1/quotas/prefixes/{prefix}", QUOTA, prefixes::delete);
+    add("PUT /v1/quotas/users/{name}", QUOTA, users::put);
+    add("DELETE /v1/quotas/users/{name}", QUOTA, users::delete);
+  }
+
+  private void addNodePages() {
+    var health = new HealthResource(coordinator);
+    var docs = new DocsResource();
+    var problems = new ProblemsResource();
+    add("GET /livez", HEALTH, health::live);
+    add("GET /readyz", HEALTH, health::ready);
+    add("GET /metrics", NODE, shared.metrics()::serve);
+    add("GET /v1/diagnostics", NODE, new DiagnosticsResource(shared.diagnostics())::serve);
+    add("GET /", PAGE, new RootResource()::serve);
+    add("GET /openapi.json", PAGE, new OpenApiResource()::serve);
+    add("GET /docs", PAGE, docs::serve);
+    add("GET /docs/*", PAGE, docs::serve);
+    add("GET /v1/problems", PAGE, problems::serve);
+    add("GET /v1/problems/*", PAGE, problems::serve);
+  }
+
+  private void addMisspelledPaths() {
+    // These paths get 404 only after the checks of the path that they begin with.
+    add("* /v1/leases*", JSON, RouteTable::notFound);
+    add("* /v1/cluster/members*", CLUSTER, RouteTable::notFound);
+    add("* /v1/users*", ACCESS, RouteTable::notFound);
+    add("* /v1/roles*", ACCESS, RouteTable::notFound);
+    add("GET /v1/problems*", PAGE, new ProblemsResource()::serve);
+  }
+
+  private void add(String row, PathRules rules, Consumer<Exchange> handler) {
+    router.add(row, rules, handler);
+  }
+
+  private Consumer<Exchange> list(ObjectKind kind, Consumer<ListPage> writer) {
+    return new ListResource(reads, kind, _ -> writer)::serve;
+  }
+
+  private static void notFound(Exchange exchange) {
+    exchange.problem(Problem.of(ProblemCode.NO_SUCH_ROUTE, "nothing is served at this path"));
   }
 }

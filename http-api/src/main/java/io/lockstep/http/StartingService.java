@@ -1,14 +1,12 @@
 package io.lockstep.http;
 
-import io.lockstep.http.cluster.HealthResource;
 import io.lockstep.http.connection.ClientLimits;
 import io.lockstep.http.connection.UnsentLimit;
+import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.PathRules;
 import io.lockstep.http.resource.Router;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.HttpOptions;
@@ -74,7 +72,7 @@ public final class StartingService {
     ClientLimits limits =
         ClientLimits.of(
             options.sizes().connectionsMax(), options.sizes().connectionsPerAddressMax());
-    Router router = new Router().prefix("/", new StartingResource(protocol, node, waiting));
+    Router router = new StartingResource(protocol, node, waiting).newRouter();
     HttpServerVerticle verticle =
         new HttpServerVerticle(
             options, parts, limits, () -> "", options.address(), protocol, loop -> router);
@@ -142,52 +140,43 @@ public final class StartingService {
     }
   }
 
-  private record StartingResource(PortProtocol protocol, NodeId node, Supplier<String> waiting)
-      implements Resource {
-    @Override
-    public UnsupportedHeaders unsupportedHeaders() {
-      return UnsupportedHeaders.NOTHING;
+  /**
+   * Closes the connection after each response. This server can stop at any moment, and the next
+   * request on the same connection would then fail.
+   */
+  private record StartingResource(PortProtocol protocol, NodeId node, Supplier<String> waiting) {
+    Router newRouter() {
+      PathRules health = PathRules.NONE.with(PathRules.Option.HEALTH_CHECK);
+      return new Router(_ -> false)
+          .add("GET /livez", health, this::live)
+          .add("GET /readyz", health, this::ready)
+          .add("* /*", PathRules.NONE, this::refuse);
     }
 
-    /**
-     * Closes the connection after each response. This server can stop at any moment, and the next
-     * request on the same connection would then fail.
-     */
-    @Override
-    public void serve(Exchange exchange) {
-      String path = exchange.target().path();
-      if (path.equals(HealthResource.LIVE)) {
-        AllowedMethods.healthCheck(exchange);
-        exchange.closeAfterAnswer();
-        exchange.answer(200, exchange.json().begin().field("status", "ok").end());
-      } else if (path.equals(HealthResource.READY)) {
-        AllowedMethods.healthCheck(exchange);
-        exchange.closeAfterAnswer();
-        exchange.answer(
-            503,
-            exchange
-                .json()
-                .begin()
-                .field("status", "not ready")
-                .name("checks")
-                .beginArray()
-                .begin()
-                .field("name", "started")
-                .field("ok", false)
-                .field("detail", waiting.get())
-                .end()
-                .endArray()
-                .end());
-      } else {
-        ErrorFormat format = protocol.errorsAt(path);
-        if (format != null) {
-          exchange.errorsAs(format);
-        }
-        exchange.closeAfterAnswer();
-        exchange.problem(
-            Problem.of(ProblemCode.NO_LEADER, node + " is starting: it " + waiting.get())
-                .retryAfter(RETRY_MILLIS));
+    private void live(Exchange exchange) {
+      exchange.refuseBody();
+      exchange.closeAfterAnswer();
+      exchange.answer(200, exchange.json().begin().field("status", "ok").end());
+    }
+
+    private void ready(Exchange exchange) {
+      exchange.refuseBody();
+      exchange.closeAfterAnswer();
+      JsonWriter json = exchange.json().begin().field("status", "not ready");
+      json.name("checks").beginArray();
+      json.begin().field("name", "started").field("ok", false).field("detail", waiting.get()).end();
+      exchange.answer(503, json.endArray().end());
+    }
+
+    private void refuse(Exchange exchange) {
+      ErrorFormat format = protocol.errorsAt(exchange.target().path());
+      if (format != null) {
+        exchange.errorsAs(format);
       }
+      exchange.closeAfterAnswer();
+      exchange.problem(
+          Problem.of(ProblemCode.NO_LEADER, node + " is starting: it " + waiting.get())
+              .retryAfter(RETRY_MILLIS));
     }
   }
 }

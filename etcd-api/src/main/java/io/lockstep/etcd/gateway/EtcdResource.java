@@ -9,7 +9,6 @@ import io.lockstep.etcd.EtcdService;
 import io.lockstep.etcd.proto.WatchRequest;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Serves etcd's JSON gateway: {@code /v3} and its older aliases, {@code /version} and {@code
  * /health}.
  */
-public final class EtcdResource implements Resource {
+public final class EtcdResource {
   /** The path prefixes of the calls. Older clients use {@code /v3beta/} or {@code /v3alpha/}. */
   public static final List<String> PREFIXES = List.of("/v3/", "/v3beta/", "/v3alpha/");
 
@@ -61,12 +60,6 @@ public final class EtcdResource implements Resource {
     this.service = service;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return UnsupportedHeaders.NOTHING;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
     exchange.errorsAs(ERRORS);
     attempt(exchange, () -> route(exchange));

@@ -9,7 +9,6 @@ import io.lockstep.etcd.RequestStream;
 import io.lockstep.etcd.proto.HealthCheckRequest;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.RequestMemory;
@@ -19,7 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Serves the gRPC calls of one event loop: the methods of etcd, and the health service. */
-public final class GrpcResource implements Resource {
+public final class GrpcResource {
   /** The methods that need no client certificate, like their equivalents in the JSON gateway. */
   public static final List<String> WITHOUT_CERTIFICATE =
       List.of(HealthService.CHECK, HealthService.WATCH, "/etcdserverpb.Auth/Authenticate");
@@ -57,7 +56,6 @@ public final class GrpcResource implements Resource {
     }
   }
 
-  @Override
   public void serve(Exchange exchange) {
     String path = exchange.target().path();
     EtcdMethod method = EtcdMethods.named(path);

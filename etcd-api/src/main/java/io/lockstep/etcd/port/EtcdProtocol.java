@@ -6,6 +6,7 @@ import io.lockstep.etcd.gateway.EtcdResource;
 import io.lockstep.etcd.grpc.GrpcResource;
 import io.lockstep.http.PortProtocol;
 import io.lockstep.http.cluster.Backups;
+import io.lockstep.http.resource.PathRules;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
@@ -55,10 +56,12 @@ public final class EtcdProtocol implements PortProtocol {
     return (router, loop, reads, hub) -> {
       EtcdService service =
           new EtcdService(coordinator, directory, reads, hub, backups, largeResponses);
-      router.protocol(GrpcResource::accepts, new GrpcResource(loop, coordinator, service));
+      router.protocol(GrpcResource::accepts, new GrpcResource(loop, coordinator, service)::serve);
       EtcdResource gateway = new EtcdResource(coordinator, service);
-      EtcdResource.PREFIXES.forEach(prefix -> router.prefix(prefix, gateway));
-      router.exact(EtcdResource.VERSION, gateway).exact(EtcdResource.HEALTH, gateway);
+      EtcdResource.PREFIXES.forEach(
+          prefix -> router.add("* " + prefix + "*", PathRules.NONE, gateway::serve));
+      router.add("* " + EtcdResource.VERSION, PathRules.NONE, gateway::serve);
+      router.add("* " + EtcdResource.HEALTH, PathRules.NONE, gateway::serve);
     };
   }
 }

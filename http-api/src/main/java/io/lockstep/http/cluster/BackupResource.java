@@ -2,9 +2,7 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.ResponseStream;
@@ -16,10 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/backup}: downloads the whole state, for {@code lockstep restore}. */
-public final class BackupResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/backup";
-
+public final class BackupResource {
   private static final String BINARY = "application/octet-stream";
 
   private final Backups backups;
@@ -32,13 +27,7 @@ public final class BackupResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /v1/backup");
-    if (!exchange.method().equals("GET") && !exchange.method().equals("HEAD")) {
-      AllowedMethods.notAllowed(exchange, "GET, HEAD");
-      return;
-    }
     AcceptHeader.only(exchange, BINARY);
     exchange.refuseBody();
     Consistency consistency = Consistency.of(exchange.query());

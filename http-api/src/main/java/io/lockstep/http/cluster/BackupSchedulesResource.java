@@ -8,12 +8,8 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
@@ -35,10 +31,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** {@code /v1/backup-schedules/{name}}: the calls of {@code lockstep backup run}. */
-public final class BackupSchedulesResource implements Resource {
-  /** The part of a path before the name. */
-  public static final String PREFIX = "/v1/backup-schedules/";
-
+public final class BackupSchedulesResource {
   /** JSON numbers are exact up to here. */
   private static final long NUMBER_MAX = 1L << 53;
 
@@ -52,21 +45,8 @@ public final class BackupSchedulesResource implements Resource {
     this.wallMillis = wallMillis;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("/v1/backup-schedules/{name}");
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> get(exchange);
-      case "DELETE" -> retire(exchange);
-      case "POST" -> post(exchange);
-      default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, POST, DELETE");
-    }
-  }
-
-  private void get(Exchange exchange) {
-    exchange.route("GET /v1/backup-schedules/{name}");
-    String name = checked(exchange.target().bytesFrom(PREFIX.length()));
+  public void get(Exchange exchange) {
+    String name = checked(exchange.parameter().bytes());
     exchange.refuseBody();
     Consistency consistency = Consistency.of(exchange.query());
     exchange.query().finish();
@@ -93,9 +73,8 @@ public final class BackupSchedulesResource implements Resource {
     exchange.answer(200, view.revision(), json.end());
   }
 
-  private void retire(Exchange exchange) {
-    exchange.route("DELETE /v1/backup-schedules/{name}");
-    String name = checked(exchange.target().bytesFrom(PREFIX.length()));
+  public void retire(Exchange exchange) {
+    String name = checked(exchange.parameter().bytes());
     exchange.refuseBody();
     exchange.query().finish();
     mutations.submit(
@@ -106,25 +85,18 @@ public final class BackupSchedulesResource implements Resource {
             x.answer(200, applied.revision(), x.json().begin().field("deleted", 1).end()));
   }
 
-  private void post(Exchange exchange) {
-    PathVerb target = PathVerb.of(exchange, PREFIX);
-    switch (target.verb()) {
-      case "claim" -> {
-        exchange.route("POST /v1/backup-schedules/{name}:claim");
-        String name = checked(target.name());
-        submit(exchange, json -> claim(name, json), BackupSchedulesResource::claimed);
-      }
-      case "report" -> {
-        exchange.route("POST /v1/backup-schedules/{name}:report");
-        String name = checked(target.name());
-        submit(
-            exchange,
-            json -> new Command.ReportBackup(name, number(json, "token"), report(json)),
-            (x, applied, _) ->
-                x.answer(200, applied.revision(), x.json().begin().field("recorded", true).end()));
-      }
-      default -> throw target.refuse("claim", "report");
-    }
+  public void claim(Exchange exchange) {
+    String name = checked(exchange.parameter().bytes());
+    submit(exchange, json -> claimOf(name, json), BackupSchedulesResource::claimed);
+  }
+
+  public void report(Exchange exchange) {
+    String name = checked(exchange.parameter().bytes());
+    submit(
+        exchange,
+        json -> new Command.ReportBackup(name, number(json, "token"), reportOf(json)),
+        (x, applied, _) ->
+            x.answer(200, applied.revision(), x.json().begin().field("recorded", true).end()));
   }
 
   private void submit(
@@ -150,7 +122,7 @@ public final class BackupSchedulesResource implements Resource {
     return name.utf8();
   }
 
-  private static Command claim(String name, JsonBody json) {
+  private static Command claimOf(String name, JsonBody json) {
     if (!json.has("every")) {
       throw JsonBody.missing("every");
     }
@@ -160,7 +132,7 @@ public final class BackupSchedulesResource implements Resource {
         duration(json, "ttl", TimeToLive.TTL_MILLIS_DEFAULT, BackupLimits.TTL_MILLIS_MAX));
   }
 
-  private static BackupReport report(JsonBody json) {
+  private static BackupReport reportOf(JsonBody json) {
     return switch (text(json, "state")) {
       case "working" -> new BackupReport.Working();
       case "retrying" -> new BackupReport.Failed(text(json, "reason"), true);

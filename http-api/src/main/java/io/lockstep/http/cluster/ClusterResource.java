@@ -6,10 +6,6 @@ import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.request.Times;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.PathVerb;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvMetrics;
@@ -39,60 +35,25 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /v1/cluster}: shows the cluster as this node sees it, even if there is no leader.
  * {@code ?verbose} adds the hash of the state.
  */
-public final class ClusterResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/cluster";
-
+public final class ClusterResource {
   private final Coordinator coordinator;
   private final ClusterDirectory directory;
-  private final Resource transfer;
-  private final Resource configure;
-  private final Resource upgrade;
   private final List<String> warnings;
 
   /**
    * Creates the resource.
    *
-   * @param transfer serves {@code ?verb=transfer-leadership}
-   * @param configure serves {@code ?verb=configure}
-   * @param upgrade serves {@code ?verb=upgrade}
    * @param warnings warnings about this node's configuration, for the operator
    */
   public ClusterResource(
-      Coordinator coordinator,
-      ClusterDirectory directory,
-      Resource transfer,
-      Resource configure,
-      Resource upgrade,
-      List<String> warnings) {
+      Coordinator coordinator, ClusterDirectory directory, List<String> warnings) {
     this.coordinator = coordinator;
     this.directory = directory;
-    this.transfer = transfer;
-    this.configure = configure;
-    this.upgrade = upgrade;
     this.warnings = warnings;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return MemberChangeRequests.UNSUPPORTED;
-  }
-
-  @Override
-  public void serve(Exchange exchange) {
-    String verb = exchange.method().equals("POST") ? exchange.query().text("verb") : null;
-    switch (verb) {
-      case null -> show(exchange);
-      case "transfer-leadership" -> transfer.serve(exchange);
-      case "configure" -> configure.serve(exchange);
-      case "upgrade" -> upgrade.serve(exchange);
-      default -> throw PathVerb.unknown(verb, "transfer-leadership", "configure", "upgrade");
-    }
-  }
-
-  private void show(Exchange exchange) {
-    exchange.route("GET /v1/cluster");
-    AllowedMethods.readOnly(exchange);
+  public void show(Exchange exchange) {
+    exchange.refuseBody();
     AcceptHeader.json(exchange);
     boolean verbose = exchange.query().flag("verbose");
     exchange.query().finish();

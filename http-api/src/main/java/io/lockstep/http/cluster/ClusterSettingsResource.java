@@ -2,11 +2,7 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command.SetLeaderZone;
@@ -16,10 +12,7 @@ import io.lockstep.raft.MembershipChange;
 import io.lockstep.service.Coordinator;
 
 /** {@code POST /v1/cluster:configure}: changes settings that all members share. */
-public final class ClusterSettingsResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/cluster:configure";
-
+public final class ClusterSettingsResource {
   private final Coordinator coordinator;
   private final Mutations mutations;
   private final ClusterDirectory directory;
@@ -30,16 +23,7 @@ public final class ClusterSettingsResource implements Resource {
     this.directory = directory;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return MemberChangeRequests.UNSUPPORTED;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("POST /v1/cluster:configure");
-    AcceptHeader.json(exchange);
-    AllowedMethods.postOnly(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {

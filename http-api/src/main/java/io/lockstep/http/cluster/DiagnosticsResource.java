@@ -5,8 +5,6 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -17,23 +15,17 @@ import io.vertx.core.buffer.Buffer;
  * {@code GET /v1/diagnostics}: the settings, log lines and threads of this node. It needs no
  * leader, and its cost does not depend on the state.
  */
-public final class DiagnosticsResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/diagnostics";
-
+public final class DiagnosticsResource {
   private final Diagnostics diagnostics;
 
   public DiagnosticsResource(Diagnostics diagnostics) {
     this.diagnostics = diagnostics;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /v1/diagnostics");
-    AllowedMethods.readOnly(exchange);
+    exchange.refuseBody();
     AcceptHeader.json(exchange);
     exchange.query().finish();
-    exchange.refuseBody();
     exchange.access().whenAllowed(Need.on(ObjectKind.CLUSTER, Verb.ADMIN), () -> answer(exchange));
   }
 

@@ -1,10 +1,6 @@
 package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
@@ -18,7 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** {@code /livez} and {@code /readyz}: the liveness and readiness checks of this node. */
-public final class HealthResource implements Resource {
+public final class HealthResource {
   /** Returns 200 as long as the process answers at all. */
   public static final String LIVE = "/livez";
 
@@ -45,31 +41,21 @@ public final class HealthResource implements Resource {
     }
   }
 
-  @Override
-  public boolean isPublic() {
-    return true;
+  public void live(Exchange exchange) {
+    readVerbose(exchange);
+    exchange.answer(200, exchange.json().begin().field("status", "ok").end());
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AllowedMethods.healthCheck(exchange);
+  /** Checks the request, and returns its only parameter. */
+  private static boolean readVerbose(Exchange exchange) {
+    exchange.refuseBody();
     boolean verbose = exchange.query().flag("verbose");
     exchange.query().finish();
-    switch (exchange.target().path()) {
-      case LIVE -> {
-        exchange.route("GET /livez");
-        exchange.answer(200, exchange.json().begin().field("status", "ok").end());
-      }
-      case READY -> {
-        exchange.route("GET /readyz");
-        ready(exchange, verbose);
-      }
-      default ->
-          throw new ProblemException(ProblemCode.NO_SUCH_ROUTE, "nothing is served at this path");
-    }
+    return verbose;
   }
 
-  private void ready(Exchange exchange, boolean verbose) {
+  public void ready(Exchange exchange) {
+    boolean verbose = readVerbose(exchange);
     List<Check> checks = checks(exchange);
     boolean passed = checks.stream().allMatch(Check::passed);
     JsonWriter json = exchange.json().begin().field("status", passed ? "ok" : "not ready");

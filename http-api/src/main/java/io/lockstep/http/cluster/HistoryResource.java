@@ -2,21 +2,14 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.TimeParameters;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 
 /** {@code DELETE /v1/cluster/history}: compacts the history before a revision or a time. */
-public final class HistoryResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/cluster/history";
-
+public final class HistoryResource {
   /** The client's clock may be ahead of this node's. */
   private static final long SKEW_MILLIS_MAX = 5 * 60_000;
 
@@ -28,19 +21,7 @@ public final class HistoryResource implements Resource {
     this.mutations = mutations;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return MemberChangeRequests.UNSUPPORTED;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("DELETE /v1/cluster/history");
-    AcceptHeader.json(exchange);
-    if (!exchange.method().equals("DELETE")) {
-      AllowedMethods.notAllowed(exchange, "DELETE");
-      return;
-    }
     Query query = exchange.query();
     long revision = query.revision("before_revision");
     long millis = TimeParameters.of(query, "before_time", coordinator.wallMillis());

@@ -2,19 +2,12 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.Target;
-import io.lockstep.http.resource.ProblemsResource;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.users.AuthResource;
-import io.lockstep.http.watch.MultiWatchResource;
-import io.lockstep.http.watch.WatchResource;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.service.Coordinator;
 import io.vertx.core.http.HttpHeaders;
-import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -24,20 +17,6 @@ import java.util.regex.Pattern;
  */
 public final class LeaderRedirect {
   private static final String REDIRECT = "redirect";
-
-  /**
-   * Routes that do not have the parameter {@code redirect}. A follower serves them itself, because
-   * it does not need the leader for them, or because watches and backups would burden the leader.
-   */
-  private static final List<String> LOCAL_ROUTES =
-      List.of(
-          ClusterResource.PATH,
-          AuthResource.PATH,
-          ProblemsResource.PATH,
-          WatchResource.PREFIX,
-          MultiWatchResource.PATH,
-          DiagnosticsResource.PATH,
-          BackupResource.PATH);
 
   private static final int TEMPORARY_REDIRECT = 307;
 
@@ -58,36 +37,12 @@ public final class LeaderRedirect {
     this.directory = directory;
   }
 
-  /** Whether the route has the parameter {@code redirect}. */
-  public static boolean appliesTo(String route) {
-    return route.startsWith("/v1/") && !LOCAL_ROUTES.contains(route);
-  }
-
-  /** Returns {@code resource} with support for the {@code redirect} parameter. */
-  public Resource wrap(Resource resource) {
-    return new Resource() {
-      @Override
-      public void serve(Exchange exchange) {
-        if (!exchange.query().has(REDIRECT) || !redirect(exchange)) {
-          resource.serve(exchange);
-        }
-      }
-
-      @Override
-      public boolean isPublic() {
-        return resource.isPublic();
-      }
-
-      @Override
-      public UnsupportedHeaders unsupportedHeaders() {
-        return resource.unsupportedHeaders();
-      }
-    };
-  }
-
   /** Responds with a redirect if the client wants one and it is possible. */
-  private boolean redirect(Exchange exchange) {
+  public boolean redirect(Exchange exchange) {
     Query query = exchange.query();
+    if (!query.has(REDIRECT)) {
+      return false;
+    }
     boolean requested = query.flag(REDIRECT);
     boolean local =
         query.has("min_revision")

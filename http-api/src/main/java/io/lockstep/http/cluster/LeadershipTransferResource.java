@@ -5,10 +5,6 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -18,26 +14,14 @@ import io.lockstep.service.Coordinator;
 import org.jspecify.annotations.Nullable;
 
 /** {@code POST /v1/cluster:transfer-leadership}: makes another voter the leader. */
-public final class LeadershipTransferResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/cluster:transfer-leadership";
-
+public final class LeadershipTransferResource {
   private final Coordinator coordinator;
 
   public LeadershipTransferResource(Coordinator coordinator) {
     this.coordinator = coordinator;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return MemberChangeRequests.UNSUPPORTED;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("POST /v1/cluster:transfer-leadership");
-    AcceptHeader.json(exchange);
-    AllowedMethods.postOnly(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {

@@ -7,11 +7,8 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command;
@@ -27,10 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** {@code /v1/cluster/limits}: shows and changes the limits that apply on all members. */
-public final class LimitsResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/cluster/limits";
-
+public final class LimitsResource {
   private static final long ABSENT = -1;
   private static final long MINUTE = 60_000;
   private static final long DAY = 86_400_000;
@@ -48,40 +42,32 @@ public final class LimitsResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> {
-        exchange.route("GET /v1/cluster/limits");
-        exchange.refuseBody();
-        Consistency consistency = Consistency.of(exchange.query());
-        exchange.query().finish();
-        reads.read(
-            exchange,
-            consistency,
-            Need.on(ObjectKind.CLUSTER, Verb.READ),
-            (x, view) -> show(x, view.revision(), view.limits()));
-      }
-      case "POST" -> {
-        exchange.route("POST /v1/cluster/limits");
-        exchange.query().finish();
-        exchange.body(
-            body -> {
-              JsonBody json = JsonBody.parse(body);
-              mutations.submit(
-                  exchange,
-                  new Command.SetLimits(changes(json, coordinator.view().level())),
-                  json,
-                  (x, applied, result) ->
-                      show(
-                          x,
-                          applied.revision(),
-                          Mutations.expect(Result.LimitsSet.class, result).limits()));
-            });
-      }
-      default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, POST");
-    }
+  public void get(Exchange exchange) {
+    exchange.refuseBody();
+    Consistency consistency = Consistency.of(exchange.query());
+    exchange.query().finish();
+    reads.read(
+        exchange,
+        consistency,
+        Need.on(ObjectKind.CLUSTER, Verb.READ),
+        (x, view) -> show(x, view.revision(), view.limits()));
+  }
+
+  public void set(Exchange exchange) {
+    exchange.query().finish();
+    exchange.body(
+        body -> {
+          JsonBody json = JsonBody.parse(body);
+          mutations.submit(
+              exchange,
+              new Command.SetLimits(changes(json, coordinator.view().level())),
+              json,
+              (x, applied, result) ->
+                  show(
+                      x,
+                      applied.revision(),
+                      Mutations.expect(Result.LimitsSet.class, result).limits()));
+        });
   }
 
   private static void show(Exchange exchange, long revision, Limits limits) {

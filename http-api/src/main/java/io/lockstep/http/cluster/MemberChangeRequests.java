@@ -4,7 +4,6 @@ import io.lockstep.http.request.MembershipProblems;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.Problems;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -17,12 +16,6 @@ import java.util.function.Consumer;
 
 /** Submits membership changes to the leader, and responds to the client if they fail. */
 final class MemberChangeRequests {
-  /** Requests that change the cluster must not have these headers. */
-  static final UnsupportedHeaders UNSUPPORTED =
-      new UnsupportedHeaders(
-          UnsupportedHeaders.CONDITIONS.guards(),
-          UnsupportedHeaders.CONDITIONS.conditions(),
-          "omit it, because changes of the cluster are safe to repeat");
 
   private MemberChangeRequests() {}
 

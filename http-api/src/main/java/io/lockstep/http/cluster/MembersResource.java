@@ -5,11 +5,6 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.PathVerb;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.raft.ChangeOutcome;
@@ -25,11 +20,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cluster/members}: adds members, promotes them to voters, and removes them. */
-public final class MembersResource implements Resource {
-  /** The path of all members. */
-  public static final String PATH = "/v1/cluster/members";
-
-  private static final String PREFIX = PATH + "/";
+public final class MembersResource {
   private static final Pattern PEER =
       Pattern.compile("(\\[[0-9a-fA-F:]+]|[^:\\s\\[\\]]+):\\d{1,5}");
 
@@ -41,50 +32,24 @@ public final class MembersResource implements Resource {
     this.directory = directory;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return MemberChangeRequests.UNSUPPORTED;
+  public void remove(Exchange exchange) {
+    NodeId id = idOf(exchange.parameter().text());
+    exchange.query().finish();
+    exchange.refuseBody();
+    change(exchange, new MembershipChange.Remove(id), done -> removed(exchange, id, done));
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    String path = exchange.target().path();
-    if (path.equals(PATH)) {
-      exchange.route("POST /v1/cluster/members");
-      AllowedMethods.postOnly(exchange);
-      add(exchange);
-    } else if (path.startsWith(PREFIX)) {
-      serveOne(exchange);
-    } else {
-      exchange.problem(Problem.of(ProblemCode.NO_SUCH_ROUTE, "nothing is served at this path"));
-    }
-  }
-
-  private void serveOne(Exchange exchange) {
-    switch (exchange.method()) {
-      case "DELETE" -> {
-        exchange.route("DELETE /v1/cluster/members/{id}");
-        NodeId id = idOf(exchange.target().textFrom(PREFIX.length()));
-        exchange.query().finish();
-        exchange.refuseBody();
-        change(exchange, new MembershipChange.Remove(id), done -> removed(exchange, id, done));
-      }
-      case "POST" -> {
-        exchange.route("POST /v1/cluster/members/{id}:promote");
-        NodeId id = idOf(PathVerb.name(exchange, PREFIX, "promote").utf8());
-        exchange.query().finish();
-        exchange.body(
-            body -> {
-              JsonBody.parse(body).finish();
-              change(
-                  exchange,
-                  new MembershipChange.Promote(id),
-                  done -> changed(exchange, 200, id, "voter", done));
-            });
-      }
-      default -> AllowedMethods.notAllowed(exchange, "POST, DELETE");
-    }
+  public void promote(Exchange exchange) {
+    NodeId id = idOf(exchange.parameter().bytes().utf8());
+    exchange.query().finish();
+    exchange.body(
+        body -> {
+          JsonBody.parse(body).finish();
+          change(
+              exchange,
+              new MembershipChange.Promote(id),
+              done -> changed(exchange, 200, id, "voter", done));
+        });
   }
 
   private static NodeId idOf(String text) {
@@ -96,7 +61,7 @@ public final class MembersResource implements Resource {
     }
   }
 
-  private void add(Exchange exchange) {
+  public void add(Exchange exchange) {
     exchange.query().finish();
     exchange.body(
         body -> {

@@ -3,8 +3,6 @@ package io.lockstep.http.cluster;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.RequestOutcome;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -17,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** {@code /metrics}: responds with the metrics of the process, which it collects off the loop. */
-public final class MetricsResource implements Resource {
+public final class MetricsResource {
   /** The path. */
   public static final String PATH = "/metrics";
 
@@ -40,10 +38,8 @@ public final class MetricsResource implements Resource {
     this.page = page;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /metrics");
-    AllowedMethods.readOnly(exchange);
+    exchange.refuseBody();
     exchange.query().finish();
     if (exchange.serverContext().recovery().isDone()) {
       exchange

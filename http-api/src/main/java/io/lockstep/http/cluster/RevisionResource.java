@@ -1,35 +1,19 @@
 package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command.RaiseRevision;
 
 /** {@code POST /v1/cluster/revision}: raises the cluster's revision. */
-public final class RevisionResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/cluster/revision";
-
+public final class RevisionResource {
   private final Mutations mutations;
 
   public RevisionResource(Mutations mutations) {
     this.mutations = mutations;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return MemberChangeRequests.UNSUPPORTED;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("POST /v1/cluster/revision");
-    AcceptHeader.json(exchange);
-    AllowedMethods.postOnly(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {

@@ -5,12 +5,8 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problem.Member;
 import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
@@ -25,10 +21,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** {@code POST /v1/cluster:upgrade}: raises the cluster's {@link Level}. */
-public final class UpgradeResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/cluster:upgrade";
-
+public final class UpgradeResource {
   /** A requested level is capped at this value, which no release supports. */
   private static final int LEVEL_MAX = 1_000_000;
 
@@ -47,16 +40,7 @@ public final class UpgradeResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return MemberChangeRequests.UNSUPPORTED;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("POST /v1/cluster:upgrade");
-    AcceptHeader.json(exchange);
-    AllowedMethods.postOnly(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {

@@ -6,11 +6,8 @@ import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.request.LockProblems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.ShardFields;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.Rights;
@@ -27,24 +24,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/changes}: lists the past changes of keys, groups or locks, by name or prefix. */
-public final class ChangesResource implements Resource {
-  public static final String PATH = "/v1/changes";
-
-  /** The part of a path before the key. */
-  public static final String PREFIX = PATH + "/";
-
+public final class ChangesResource {
   private final Reads reads;
 
   public ChangesResource(Reads reads) {
     this.reads = reads;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("GET /v1/changes");
-    AllowedMethods.readOnly(exchange);
-    Bytes name = Keys.of(exchange, PREFIX);
+    exchange.refuseBody();
+    Bytes name = Keys.of(exchange);
     Query query = exchange.query();
     boolean prefix = query.flag("prefix");
     ObjectKind kind = kindOf(query.text("kind"));

@@ -5,13 +5,8 @@ import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Bounds;
@@ -27,28 +22,15 @@ import java.util.List;
  * {@code POST /v1/counters/{name}:add}: adds to a counter. A counter is a key whose value is a
  * decimal integer.
  */
-public final class CountersResource implements Resource {
-  /** The part of a path before the name. */
-  public static final String PREFIX = "/v1/counters/";
-
+public final class CountersResource {
   private final Mutations mutations;
 
   public CountersResource(Mutations mutations) {
     this.mutations = mutations;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return UnsupportedHeaders.NOTHING;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("POST /v1/counters/{name}:add");
-    AllowedMethods.postOnly(exchange);
-    Bytes name = PathVerb.name(exchange, PREFIX, "add");
-    Keys.requireName(name);
+    Bytes name = Keys.nameOf(exchange);
     Query query = exchange.query();
     KeyCondition condition =
         Conditions.of(

@@ -19,20 +19,23 @@ import io.vertx.core.http.HttpHeaders;
 import java.util.List;
 
 /** {@code DELETE /v1/kv/{key}} and {@code DELETE /v1/kv/{prefix}?prefix}: deletes keys. */
-final class KvDelete {
+public final class KvDelete {
   private static final long LIMIT_MAX = 10_000;
 
   private final Mutations mutations;
 
-  KvDelete(Mutations mutations) {
+  public KvDelete(Mutations mutations) {
     this.mutations = mutations;
   }
 
-  void serve(Exchange exchange, Bytes key) {
+  public void serve(Exchange exchange) {
+    Bytes key = Keys.of(exchange);
     exchange.refuseBody();
     Query query = exchange.query();
     boolean prefix = query.flag("prefix");
-    exchange.route(prefix ? "DELETE /v1/kv?prefix" : "DELETE /v1/kv");
+    if (prefix) {
+      exchange.record().variant("prefix");
+    }
     AcceptHeader.json(exchange);
     List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
     Command command =

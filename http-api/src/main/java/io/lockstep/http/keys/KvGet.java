@@ -24,7 +24,7 @@ import io.vertx.core.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/kv/{key}}: reads one key. {@link KvRange} and {@link KvPoll} do other reads. */
-final class KvGet {
+public final class KvGet {
   private static final String LIST_HINT =
       "add ?prefix to read all keys with this prefix, or ?keys for their names";
 
@@ -32,13 +32,14 @@ final class KvGet {
   private final KvRange range;
   private final KvPoll poll;
 
-  KvGet(Reads reads, WatchHub hub) {
+  public KvGet(Reads reads, WatchHub hub) {
     this.reads = reads;
     this.poll = new KvPoll(reads, hub);
     this.range = new KvRange(reads);
   }
 
-  void serve(Exchange exchange, Bytes key) {
+  public void serve(Exchange exchange) {
+    Bytes key = Keys.of(exchange);
     exchange.refuseBody();
     Query query = exchange.query();
     if (KvRange.isRequested(query)) {
@@ -54,7 +55,6 @@ final class KvGet {
       poll.serve(exchange, key, raw);
       return;
     }
-    exchange.route("GET /v1/kv");
     PastRevision past = PastRevision.of(exchange);
     Consistency consistency = Consistency.of(query);
     query.finish();

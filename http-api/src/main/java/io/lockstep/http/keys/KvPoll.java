@@ -37,7 +37,7 @@ final class KvPoll {
   }
 
   void serve(Exchange exchange, Bytes key, boolean raw) {
-    exchange.route("GET /v1/kv?since");
+    exchange.record().variant("since");
     Query query = exchange.query();
     long since = query.revision("since");
     String waitText = query.text("wait");

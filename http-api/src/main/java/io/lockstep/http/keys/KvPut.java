@@ -31,7 +31,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** {@code PUT /v1/kv/{key}}: writes a key. */
-final class KvPut {
+public final class KvPut {
   /** The part of an error message that describes a valid content type. */
   static final String CONTENT_TYPE_RULE = "must be 1 to 256 printable ASCII characters";
 
@@ -43,13 +43,13 @@ final class KvPut {
   private final Coordinator coordinator;
   private final Mutations mutations;
 
-  KvPut(Coordinator coordinator, Mutations mutations) {
+  public KvPut(Coordinator coordinator, Mutations mutations) {
     this.coordinator = coordinator;
     this.mutations = mutations;
   }
 
-  void serve(Exchange exchange, Bytes key) {
-    exchange.route("PUT /v1/kv");
+  public void serve(Exchange exchange) {
+    Bytes key = Keys.of(exchange);
     Keys.require(key);
     Query query = exchange.query();
     LeaseBinding lease = lease(query);

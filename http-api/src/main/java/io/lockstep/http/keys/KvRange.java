@@ -66,13 +66,13 @@ final class KvRange {
     exchange.varies(HeaderNames.ACCEPT);
     Need need = new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(prefix));
     if (keysOnly) {
-      exchange.route("GET /v1/kv?keys");
+      exchange.record().variant("keys");
       AcceptHeader.json(exchange);
       reads.read(
           exchange, consistency, page.at().revision(), need, (x, view) -> list(x, view, page));
       return;
     }
-    exchange.route("GET /v1/kv?prefix");
+    exchange.record().variant("prefix");
     boolean asLines =
         AcceptHeader.prefersSecond(
                 exchange.list(HttpHeaders.ACCEPT), "application/json", "application/x-ndjson")

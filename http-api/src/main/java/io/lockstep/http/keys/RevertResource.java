@@ -6,11 +6,9 @@ import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -30,10 +28,7 @@ import java.util.List;
  * {@code /v1/revert/{prefix}}: {@code GET} shows how the keys differ from an earlier revision, and
  * {@code POST} returns them to it.
  */
-public final class RevertResource implements Resource {
-  /** The part of a path before the prefix. */
-  public static final String PREFIX = "/v1/revert/";
-
+public final class RevertResource {
   private final Mutations mutations;
   private final Reads reads;
 
@@ -42,23 +37,10 @@ public final class RevertResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> preview(exchange);
-      case "POST" -> revert(exchange);
-      default -> {
-        exchange.route("revert");
-        AllowedMethods.notAllowed(exchange, "GET, HEAD, POST");
-      }
-    }
-  }
-
-  private void preview(Exchange exchange) {
-    exchange.route("GET /v1/revert");
+  public void preview(Exchange exchange) {
     exchange.refuseBody();
     AcceptHeader.json(exchange);
-    Bytes prefix = Keys.of(exchange, PREFIX);
+    Bytes prefix = Keys.of(exchange);
     Query query = exchange.query();
     RevertTarget target = RevertTarget.of(exchange);
     int limit = RevertPreview.limit(query);
@@ -78,10 +60,9 @@ public final class RevertResource implements Resource {
         });
   }
 
-  private void revert(Exchange exchange) {
-    exchange.route("POST /v1/revert");
+  public void revert(Exchange exchange) {
     AcceptHeader.json(exchange);
-    Bytes prefix = Keys.of(exchange, PREFIX);
+    Bytes prefix = Keys.of(exchange);
     boolean all = exchange.query().flag("all");
     exchange.query().finish();
     Keys.requirePrefix(prefix);

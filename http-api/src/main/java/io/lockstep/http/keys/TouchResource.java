@@ -3,13 +3,9 @@ package io.lockstep.http.keys;
 import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.LeaseFields;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -24,15 +20,7 @@ import java.util.List;
  * {@code POST /v1/touch/{key}}: renews the lease of a key, if its guards, such as {@code If-Lock},
  * hold. The key does not change, so watches report nothing.
  */
-public final class TouchResource implements Resource {
-  /** The part of a path before the key. */
-  public static final String PREFIX = "/v1/touch/";
-
-  private static final UnsupportedHeaders UNSUPPORTED =
-      new UnsupportedHeaders(
-          null,
-          "to renew a key on a condition, put it again with ?ttl=30s and that condition",
-          null);
+public final class TouchResource {
 
   private final Mutations mutations;
 
@@ -40,17 +28,8 @@ public final class TouchResource implements Resource {
     this.mutations = mutations;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return UNSUPPORTED;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("POST /v1/touch");
-    AllowedMethods.postOnly(exchange);
-    Bytes key = Keys.of(exchange, PREFIX);
+    Bytes key = Keys.of(exchange);
     Keys.require(key);
     exchange.query().finish();
     List<LockGuard> guards = GuardHeaders.parse(exchange::headers);

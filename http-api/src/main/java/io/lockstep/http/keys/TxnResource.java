@@ -6,11 +6,7 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -26,10 +22,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** {@code POST /v1/txn}: runs one of two lists of operations, depending on conditions. */
-public final class TxnResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/txn";
-
+public final class TxnResource {
   private final Coordinator coordinator;
   private final Mutations mutations;
 
@@ -38,16 +31,7 @@ public final class TxnResource implements Resource {
     this.mutations = mutations;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return UnsupportedHeaders.NOTHING;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("POST /v1/txn");
-    AllowedMethods.postOnly(exchange);
     exchange.query().finish();
     if (exchange.list(HttpHeaders.IF_MATCH) != null
         || exchange.list(HttpHeaders.IF_NONE_MATCH) != null) {

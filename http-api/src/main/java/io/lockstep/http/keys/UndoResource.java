@@ -11,10 +11,8 @@ import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.ReadTask;
 import io.lockstep.kv.KvView;
@@ -36,10 +34,7 @@ import org.jspecify.annotations.Nullable;
  * {@code /v1/undo/{revision}}: {@code GET} shows what the undo of one revision would change, and
  * {@code POST} applies it, or one step of it.
  */
-public final class UndoResource implements Resource {
-  /** The part of a path before the revision. */
-  public static final String PREFIX = "/v1/undo/";
-
+public final class UndoResource {
   private final Coordinator coordinator;
   private final Mutations mutations;
   private final Reads reads;
@@ -50,20 +45,7 @@ public final class UndoResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> preview(exchange);
-      case "POST" -> undo(exchange);
-      default -> {
-        exchange.route("undo");
-        AllowedMethods.notAllowed(exchange, "GET, HEAD, POST");
-      }
-    }
-  }
-
-  private void preview(Exchange exchange) {
-    exchange.route("GET /v1/undo");
+  public void preview(Exchange exchange) {
     exchange.refuseBody();
     AcceptHeader.json(exchange);
     long revision = revisionOf(exchange);
@@ -139,8 +121,7 @@ public final class UndoResource implements Resource {
     }
   }
 
-  private void undo(Exchange exchange) {
-    exchange.route("POST /v1/undo");
+  public void undo(Exchange exchange) {
     AcceptHeader.json(exchange);
     long revision = revisionOf(exchange);
     exchange.query().finish();
@@ -179,7 +160,7 @@ public final class UndoResource implements Resource {
   }
 
   private static long revisionOf(Exchange exchange) {
-    long revision = Digits.parse(exchange.target().path().replaceFirst("^/v1/undo/?", ""));
+    long revision = Digits.parse(exchange.parameter().raw());
     if (revision < 1 || revision > Query.EXACT_MAX) {
       throw new ProblemException(
           ProblemCode.BAD_TARGET, "the path must end with a revision, as in /v1/undo/41");

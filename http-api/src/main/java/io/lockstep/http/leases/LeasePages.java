@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * that the client's user owns. The node examines a limited number of leases per page, so a page can
  * be empty even though more pages follow.
  */
-final class LeasePages {
+public final class LeasePages {
   private static final int LIMIT_DEFAULT = 1_000;
   private static final int LIMIT_MAX = 10_000;
   private static final int EXAMINED_MAX = 10_000;
@@ -32,12 +32,11 @@ final class LeasePages {
 
   private final Reads reads;
 
-  LeasePages(Reads reads) {
+  public LeasePages(Reads reads) {
     this.reads = reads;
   }
 
-  void serve(Exchange exchange) {
-    exchange.route("GET /v1/leases");
+  public void serve(Exchange exchange) {
     Query query = exchange.query();
     Predicate<List<Label>> labels = LeaseLabels.filter(query.text("label"));
     int limit = (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);

@@ -7,15 +7,11 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.LeaseFields;
 import io.lockstep.http.resource.ListResponse;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
@@ -40,68 +36,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** {@code /v1/leases}: grants, shows, renews and revokes leases. */
-public final class LeasesResource implements Resource {
-  /** The path of all leases. */
-  public static final String PATH = "/v1/leases";
-
-  private static final String PREFIX = PATH + "/";
-  private static final String RENEW_PATH = PATH + ":renew";
+public final class LeasesResource {
   private static final int RENEWALS_MAX = 10_000;
   private static final int ATTACHED_MAX = 10_000;
 
   private final Coordinator coordinator;
   private final Mutations mutations;
   private final Reads reads;
-  private final LeasePages pages;
 
   public LeasesResource(Coordinator coordinator, Mutations mutations, Reads reads) {
     this.coordinator = coordinator;
     this.mutations = mutations;
     this.reads = reads;
-    this.pages = new LeasePages(reads);
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    String path = exchange.target().path();
-    if (path.equals(PATH) || path.equals(RENEW_PATH)) {
-      exchange.route("leases");
-      if (path.equals(PATH) && isRead(exchange)) {
-        pages.serve(exchange);
-      } else if (!exchange.method().equals("POST")) {
-        AllowedMethods.notAllowed(exchange, path.equals(PATH) ? "GET, HEAD, POST" : "POST");
-      } else if (path.equals(PATH) && !exchange.query().has("verb")) {
-        grant(exchange);
-      } else {
-        // The verb is in the path, or in a parameter for clients that cannot send colons.
-        renewMany(exchange);
-      }
-    } else if (path.startsWith(PREFIX)) {
-      serveOne(exchange);
-    } else {
-      exchange.problem(Problem.of(ProblemCode.NO_SUCH_ROUTE, "nothing is served at this path"));
-    }
-  }
-
-  private static boolean isRead(Exchange exchange) {
-    return exchange.method().equals("GET") || exchange.method().equals("HEAD");
-  }
-
-  private void serveOne(Exchange exchange) {
-    exchange.route("leases/{id}");
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> show(exchange, idOf(exchange.target().textFrom(PREFIX.length())));
-      case "DELETE" -> revoke(exchange, idOf(exchange.target().textFrom(PREFIX.length())));
-      case "POST" -> {
-        renew(exchange, idOf(PathVerb.name(exchange, PREFIX, "renew").utf8()));
-      }
-      default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, POST, DELETE");
-    }
-  }
-
-  private void grant(Exchange exchange) {
-    exchange.route("POST /v1/leases");
+  public void grant(Exchange exchange) {
     exchange.query().finish();
     exchange.body(
         body -> {
@@ -122,12 +71,12 @@ public final class LeasesResource implements Resource {
     String id = granted.lease().toString();
     JsonWriter json = exchange.json().begin().field("id", id);
     LeaseFields.write(exchange, json, granted.ttlMillis(), granted.expiresInMillis());
-    exchange.with(HttpHeaders.LOCATION, PREFIX + id);
+    exchange.with(HttpHeaders.LOCATION, "/v1/leases/" + id);
     exchange.answer(201, applied.revision(), json.field("revision", applied.revision()).end());
   }
 
-  private void renew(Exchange exchange, LeaseId id) {
-    exchange.route("POST /v1/leases/{id}:renew");
+  public void renew(Exchange exchange) {
+    LeaseId id = idOf(exchange.parameter().bytes().utf8());
     exchange.query().finish();
     exchange.body(
         body -> {
@@ -154,9 +103,7 @@ public final class LeasesResource implements Resource {
     }
   }
 
-  private void renewMany(Exchange exchange) {
-    exchange.route("POST /v1/leases:renew");
-    PathVerb.require(exchange, PATH, "renew");
+  public void renewMany(Exchange exchange) {
     exchange.query().finish();
     exchange.body(
         body -> {
@@ -209,8 +156,8 @@ public final class LeasesResource implements Resource {
     json.field("code", problem.code().text()).field("status", problem.status());
   }
 
-  private void revoke(Exchange exchange, LeaseId id) {
-    exchange.route("DELETE /v1/leases/{id}");
+  public void revoke(Exchange exchange) {
+    LeaseId id = idOf(exchange.parameter().text());
     exchange.query().finish();
     exchange.refuseBody();
     mutations.submit(
@@ -231,8 +178,8 @@ public final class LeasesResource implements Resource {
         });
   }
 
-  private void show(Exchange exchange, LeaseId id) {
-    exchange.route("GET /v1/leases/{id}");
+  public void show(Exchange exchange) {
+    LeaseId id = idOf(exchange.parameter().text());
     boolean attached = exchange.query().flag("attached");
     Consistency consistency = Consistency.of(exchange.query());
     exchange.query().finish();

@@ -3,13 +3,9 @@ package io.lockstep.http.locks;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -23,10 +19,7 @@ import io.lockstep.raft.bytes.Bytes;
  * {@code POST /v1/fences/{resource}:advance} and {@code GET /v1/fences/{resource}}: stores the
  * greatest token that a resource has seen, for resources that cannot store it themselves.
  */
-public final class FencesResource implements Resource {
-  /** The part of a path before the name. */
-  public static final String PREFIX = "/v1/fences/";
-
+public final class FencesResource {
   private final Mutations mutations;
   private final Reads reads;
 
@@ -35,26 +28,9 @@ public final class FencesResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("/v1/fences/{resource}");
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> show(exchange);
-      case "POST" -> {
-        Bytes name = PathVerb.name(exchange, PREFIX, "advance");
-        Keys.requireName(name);
-        advance(exchange, name);
-      }
-      default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, POST");
-    }
-  }
-
-  private void show(Exchange exchange) {
-    exchange.route("GET /v1/fences/{resource}");
+  public void show(Exchange exchange) {
     exchange.refuseBody();
-    Bytes name = exchange.target().bytesFrom(PREFIX.length());
-    Keys.requireName(name);
+    Bytes name = Keys.nameOf(exchange);
     Consistency consistency = Consistency.of(exchange.query());
     exchange.query().finish();
     reads.read(
@@ -64,8 +40,8 @@ public final class FencesResource implements Resource {
         (x, view) -> x.answer(200, view.revision(), begin(x, name, view.fence(name)).end()));
   }
 
-  private void advance(Exchange exchange, Bytes name) {
-    exchange.route("POST /v1/fences/{resource}:advance");
+  public void advance(Exchange exchange) {
+    Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {

@@ -3,12 +3,8 @@ package io.lockstep.http.locks;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -20,23 +16,15 @@ import io.lockstep.raft.bytes.Bytes;
  * {@code POST /v1/ids/{name}:next}: allocates ids from a sequence and returns them as decimal
  * strings.
  */
-public final class IdsResource implements Resource {
-  /** The part of a path before the name. */
-  public static final String PREFIX = "/v1/ids/";
-
+public final class IdsResource {
   private final Mutations mutations;
 
   public IdsResource(Mutations mutations) {
     this.mutations = mutations;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("POST /v1/ids/{name}:next");
-    AllowedMethods.postOnly(exchange);
-    Bytes name = PathVerb.name(exchange, PREFIX, "next");
-    Keys.requireName(name);
+    Bytes name = Keys.nameOf(exchange);
     Query query = exchange.query();
     long count = query.number("count", 1, Sequence.COUNT_MAX, 1);
     boolean withTimestamps = withTimestamps(query);

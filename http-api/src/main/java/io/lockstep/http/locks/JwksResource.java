@@ -2,10 +2,7 @@ package io.lockstep.http.locks;
 
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.MemberPublicKey;
@@ -15,34 +12,18 @@ import io.lockstep.kv.command.MemberPublicKey;
  * RFC 8037). The read is linearizable by default, so the set has the key of every signed grant that
  * may still be valid.
  */
-public final class JwksResource implements Resource {
-  /** The well-known path of a JWK set. */
-  public static final String PATH = "/.well-known/jwks.json";
-
+public final class JwksResource {
   private final Reads reads;
 
   public JwksResource(Reads reads) {
     this.reads = reads;
   }
 
-  @Override
-  public boolean isPublic() {
-    return true;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("GET /.well-known/jwks.json");
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> {
-        exchange.refuseBody();
-        Consistency consistency = Consistency.of(exchange.query());
-        exchange.query().finish();
-        reads.readPublic(exchange, consistency, JwksResource::show);
-      }
-      default -> AllowedMethods.notAllowed(exchange, "GET, HEAD");
-    }
+    exchange.refuseBody();
+    Consistency consistency = Consistency.of(exchange.query());
+    exchange.query().finish();
+    reads.readPublic(exchange, consistency, JwksResource::show);
   }
 
   private static void show(Exchange exchange, KvView view) {

@@ -8,13 +8,9 @@ import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.RequestOutcome;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.ReadTask;
 import io.lockstep.kv.KvView;
@@ -36,10 +32,7 @@ import org.jspecify.annotations.Nullable;
  * {@code /v1/latches/{name}}: records that a party has arrived at a latch, and lets the client wait
  * until all parties have arrived.
  */
-public final class LatchesResource implements Resource {
-  /** The part of a path before the name. */
-  public static final String PREFIX = "/v1/latches/";
-
+public final class LatchesResource {
   private final Coordinator coordinator;
   private final Mutations mutations;
   private final Reads reads;
@@ -50,29 +43,12 @@ public final class LatchesResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("/v1/latches/{name}");
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> show(exchange);
-      case "DELETE" -> {
-        exchange.route("DELETE /v1/latches/{name}");
-        NameRemoval.serve(exchange, PREFIX, mutations, Command.RemoveLatch::new);
-      }
-      case "POST" -> {
-        Bytes name = PathVerb.name(exchange, PREFIX, "arrive");
-        Keys.requireName(name);
-        arrive(exchange, name);
-      }
-      default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, POST, DELETE");
-    }
+  public void remove(Exchange exchange) {
+    NameRemoval.serve(exchange, mutations, Command.RemoveLatch::new);
   }
 
-  private void show(Exchange exchange) {
-    Bytes name = exchange.target().bytesFrom(PREFIX.length());
-    Keys.requireName(name);
-    exchange.route("GET /v1/latches/{name}");
+  public void show(Exchange exchange) {
+    Bytes name = Keys.nameOf(exchange);
     exchange.refuseBody();
     Consistency consistency = Consistency.of(exchange.query());
     exchange.query().finish();
@@ -93,8 +69,8 @@ public final class LatchesResource implements Resource {
         });
   }
 
-  private void arrive(Exchange exchange, Bytes name) {
-    exchange.route("POST /v1/latches/{name}:arrive");
+  public void arrive(Exchange exchange) {
+    Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {

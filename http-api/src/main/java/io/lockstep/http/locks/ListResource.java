@@ -5,11 +5,8 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.PageCursor;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRange;
@@ -22,57 +19,29 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Lists the objects of one kind by name, such as {@code GET /v1/elections}. */
-public final class ListResource implements Resource {
+public final class ListResource {
   private static final int LIMIT_DEFAULT = 1_000;
   private static final int LIMIT_MAX = 10_000;
 
   private final Reads reads;
-  private final String path;
-  private final String route;
   private final ObjectKind kind;
 
   /** Reads the filters of a request, and returns the writer of its page. */
   private final Function<Query, Consumer<ListPage>> list;
 
-  public ListResource(
-      Reads reads, String path, ObjectKind kind, Function<Query, Consumer<ListPage>> list) {
+  public ListResource(Reads reads, ObjectKind kind, Function<Query, Consumer<ListPage>> list) {
     this.reads = reads;
-    this.path = path;
-    this.route = "GET " + path;
     this.kind = kind;
     this.list = list;
   }
 
-  /** The list of locks. It shares its path with {@link MultiLocksResource}, which calls it. */
-  static ListResource ofLocks(Reads reads) {
-    return of(reads, MultiLocksResource.PLAIN_PATH, LockKind.LOCK);
+  public static ListResource of(Reads reads, LockKind kind) {
+    return new ListResource(reads, ObjectKind.of(kind), query -> LockList.of(kind, query));
   }
 
-  /** Adds the lists of all kinds except locks to {@code router}. */
-  public static void addTo(Router router, Reads reads) {
-    ListResource[] lists = {
-      of(reads, "/v1/elections", LockKind.ELECTION),
-      of(reads, "/v1/semaphores", LockKind.SEMAPHORE),
-      new ListResource(reads, "/v1/latches", ObjectKind.LATCH, query -> PrimitiveLists::latches),
-      new ListResource(reads, "/v1/once", ObjectKind.ONCE, query -> PrimitiveLists::onces),
-      new ListResource(reads, "/v1/fences", ObjectKind.FENCE, query -> PrimitiveLists::fences),
-      new ListResource(reads, "/v1/ids", ObjectKind.SEQUENCE, query -> PrimitiveLists::sequences),
-      new ListResource(reads, "/v1/worker-ids", ObjectKind.WORKER, query -> PrimitiveLists::pools)
-    };
-    for (ListResource resource : lists) {
-      router.exact(resource.path, resource);
-    }
-  }
-
-  private static ListResource of(Reads reads, String path, LockKind kind) {
-    return new ListResource(reads, path, ObjectKind.of(kind), query -> LockList.of(kind, query));
-  }
-
-  @Override
   public void serve(Exchange exchange) {
     AcceptHeader.json(exchange);
-    exchange.route(route);
-    AllowedMethods.readOnly(exchange);
+    exchange.refuseBody();
     Query query = exchange.query();
     Consumer<ListPage> writer = list.apply(query);
     LockList sorted = writer instanceof LockList locks && locks.sort() != null ? locks : null;

@@ -71,7 +71,7 @@ final class LockAcquisition {
           }
           String first = names.getFirst().text().utf8();
           String encoded = URLEncoder.encode(first, StandardCharsets.UTF_8).replace("+", "%20");
-          acquire(exchange, names, LocksResource.LOCKS + encoded, options, json);
+          acquire(exchange, names, "/v1/locks/" + encoded, options, json);
         });
   }
 

@@ -16,14 +16,10 @@ import java.util.function.Function;
 public final class NameRemoval {
   private NameRemoval() {}
 
-  /**
-   * Submits the command that removes the object. Its name is the part of the path after {@code
-   * prefix}.
-   */
+  /** Submits the command that removes the object that the path names. */
   public static void serve(
-      Exchange exchange, String prefix, Mutations mutations, Function<Bytes, Command> command) {
-    Bytes name = exchange.target().bytesFrom(prefix.length());
-    Keys.requireName(name);
+      Exchange exchange, Mutations mutations, Function<Bytes, Command> command) {
+    Bytes name = Keys.nameOf(exchange);
     exchange.refuseBody();
     exchange.query().finish();
     mutations.submit(exchange, command.apply(name), Bytes.EMPTY, NameRemoval::removed);

@@ -4,14 +4,10 @@ import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.LeaseFields;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
@@ -26,10 +22,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 
 /** {@code /v1/once/{name}}: claims and finishes work that is done once in each period. */
-public final class OnceResource implements Resource {
-  /** The part of a path before the name. */
-  public static final String PREFIX = "/v1/once/";
-
+public final class OnceResource {
   private final Coordinator coordinator;
   private final Mutations mutations;
   private final Reads reads;
@@ -40,27 +33,14 @@ public final class OnceResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("/v1/once/{name}");
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> show(exchange);
-      case "DELETE" -> {
-        exchange.route("DELETE /v1/once/{name}");
-        NameRemoval.serve(exchange, PREFIX, mutations, Command.RemoveOnce::new);
-      }
-      case "POST" -> post(exchange);
-      default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, POST, DELETE");
-    }
+  public void remove(Exchange exchange) {
+    NameRemoval.serve(exchange, mutations, Command.RemoveOnce::new);
   }
 
   /** Responds with the state of one period. */
-  private void show(Exchange exchange) {
-    exchange.route("GET /v1/once/{name}");
+  public void show(Exchange exchange) {
     exchange.refuseBody();
-    Bytes name = exchange.target().bytesFrom(PREFIX.length());
-    Keys.requireName(name);
+    Bytes name = Keys.nameOf(exchange);
     Query query = exchange.query();
     Bytes period = query.bytes("period");
     if (period == null || period.isEmpty() || period.length() > Limits.PERIOD_BYTES_MAX) {
@@ -93,18 +73,8 @@ public final class OnceResource implements Resource {
         : json.field("state", "done").field("token", done);
   }
 
-  private void post(Exchange exchange) {
-    PathVerb target = PathVerb.of(exchange, PREFIX);
-    switch (target.verb()) {
-      case "claim" -> claim(exchange, target.name());
-      case "done" -> finish(exchange, target.name());
-      default -> throw target.refuse("claim", "done");
-    }
-  }
-
-  private void claim(Exchange exchange, Bytes name) {
-    exchange.route("POST /v1/once/{name}:claim");
-    Keys.requireName(name);
+  public void claim(Exchange exchange) {
+    Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {
@@ -133,9 +103,8 @@ public final class OnceResource implements Resource {
     exchange.answer(200, applied.revision(), json.end());
   }
 
-  private void finish(Exchange exchange, Bytes name) {
-    exchange.route("POST /v1/once/{name}:done");
-    Keys.requireName(name);
+  public void finish(Exchange exchange) {
+    Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {

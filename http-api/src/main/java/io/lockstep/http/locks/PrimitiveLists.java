@@ -8,13 +8,13 @@ import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.raft.bytes.Bytes;
 
 /** Lists latches, once-per-period work, fences, sequences and pools of worker ids. */
-final class PrimitiveLists {
+public final class PrimitiveLists {
   /** An item shows only holders of worker ids below this number. */
   private static final int WORKER_IDS_SCANNED_MAX = 4_096;
 
   private PrimitiveLists() {}
 
-  static void latches(ListPage page) {
+  public static void latches(ListPage page) {
     page.write(
         page.listings.latches(page.from()),
         latch ->
@@ -24,21 +24,21 @@ final class PrimitiveLists {
                 .field("parties", latch.parties()));
   }
 
-  static void fences(ListPage page) {
+  public static void fences(ListPage page) {
     page.write(page.listings.fences(page.from()), token -> page.json.field("token", token));
   }
 
-  static void sequences(ListPage page) {
+  public static void sequences(ListPage page) {
     page.write(
         page.listings.sequences(page.from()),
         sequence -> page.json.field("reserved_below", Long.toString(sequence.next())));
   }
 
-  static void onces(ListPage page) {
+  public static void onces(ListPage page) {
     page.write(page.listings.onces(page.from()), once -> write(page, once));
   }
 
-  static void pools(ListPage page) {
+  public static void pools(ListPage page) {
     page.write(page.listings.pools(page.from()), pool -> write(page, pool));
   }
 

@@ -50,16 +50,8 @@ final class TicketRequests {
     this.grants = grants;
   }
 
-  /**
-   * Whether a request names a ticket. Also throws if the client does not accept JSON, except for a
-   * poll, whose response can be an event stream instead.
-   */
   static boolean hasTicket(Exchange exchange) {
-    boolean hasTicket = exchange.query().has(PARAMETER);
-    if (!hasTicket || !exchange.method().equals("GET")) {
-      AcceptHeader.json(exchange);
-    }
-    return hasTicket;
+    return exchange.query().has(PARAMETER);
   }
 
   /**

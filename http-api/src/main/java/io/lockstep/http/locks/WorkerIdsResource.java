@@ -5,13 +5,9 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.LeaseFields;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
@@ -25,10 +21,7 @@ import io.lockstep.service.Coordinator;
  * {@code /v1/worker-ids/{pool}}: a POST with {@code :lease} leases the smallest free number of the
  * pool, and a DELETE removes the pool.
  */
-public final class WorkerIdsResource implements Resource {
-  /** The part of the path before the name of the pool. */
-  public static final String PREFIX = "/v1/worker-ids/";
-
+public final class WorkerIdsResource {
   private final Coordinator coordinator;
   private final Mutations mutations;
 
@@ -37,24 +30,12 @@ public final class WorkerIdsResource implements Resource {
     this.mutations = mutations;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("/v1/worker-ids/{pool}");
-    switch (exchange.method()) {
-      case "DELETE" -> {
-        exchange.route("DELETE /v1/worker-ids/{pool}");
-        NameRemoval.serve(exchange, PREFIX, mutations, Command.RemovePool::new);
-      }
-      case "POST" -> lease(exchange);
-      default -> AllowedMethods.notAllowed(exchange, "POST, DELETE");
-    }
+  public void remove(Exchange exchange) {
+    NameRemoval.serve(exchange, mutations, Command.RemovePool::new);
   }
 
-  private void lease(Exchange exchange) {
-    exchange.route("POST /v1/worker-ids/{pool}:lease");
-    Bytes pool = PathVerb.name(exchange, PREFIX, "lease");
-    Keys.requireName(pool);
+  public void lease(Exchange exchange) {
+    Bytes pool = Keys.nameOf(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {

@@ -4,12 +4,8 @@ import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.users.AccessChanges;
 import io.lockstep.kv.command.Command;
@@ -22,56 +18,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** {@code /v1/quotas/}: sets and removes the quota of a prefix or a user. */
-public final class QuotasResource implements Resource {
-  /** The path prefix for key prefixes. */
-  public static final String PREFIXES = "/v1/quotas/prefixes/";
-
-  /** The path prefix for users. */
-  public static final String USERS = "/v1/quotas/users/";
-
+public final class QuotasResource {
   private static final long ABSENT = -1;
-  private static final UnsupportedHeaders UNSUPPORTED =
-      UnsupportedHeaders.onAnyCondition(
-          "a change of a quota has no conditions",
-          "a change of a quota is safe to repeat without it");
 
+  private final QuotaSubject.Kind kind;
   private final Mutations mutations;
 
-  public QuotasResource(Mutations mutations) {
+  public QuotasResource(QuotaSubject.Kind kind, Mutations mutations) {
+    this.kind = kind;
     this.mutations = mutations;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return UNSUPPORTED;
+  public void put(Exchange exchange) {
+    QuotaSubject subject = subjectOf(exchange);
+    exchange.body(body -> set(exchange, parse(subject, JsonBody.parse(body))));
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    boolean ofUser = exchange.target().path().startsWith(USERS);
-    switch (exchange.method()) {
-      case "PUT" -> {
-        exchange.route(ofUser ? "PUT /v1/quotas/users/{name}" : "PUT /v1/quotas/prefixes/{prefix}");
-        QuotaSubject subject = subjectOf(exchange, ofUser);
-        exchange.body(body -> set(exchange, parse(subject, JsonBody.parse(body))));
-      }
-      case "DELETE" -> {
-        exchange.route(
-            ofUser ? "DELETE /v1/quotas/users/{name}" : "DELETE /v1/quotas/prefixes/{prefix}");
-        exchange.refuseBody();
-        set(exchange, Quota.none(subjectOf(exchange, ofUser)));
-      }
-      default -> AllowedMethods.notAllowed(exchange, "PUT, DELETE");
-    }
+  public void delete(Exchange exchange) {
+    exchange.refuseBody();
+    set(exchange, Quota.none(subjectOf(exchange)));
   }
 
-  private static QuotaSubject subjectOf(Exchange exchange, boolean ofUser) {
+  private QuotaSubject subjectOf(Exchange exchange) {
     exchange.query().finish();
-    if (ofUser) {
-      return QuotaSubject.user(AccessChanges.name(exchange.target().bytesFrom(USERS.length())));
+    if (kind == QuotaSubject.Kind.USER) {
+      return QuotaSubject.user(AccessChanges.nameOf(exchange));
     }
-    Bytes prefix = exchange.target().bytesFrom(PREFIXES.length());
+    Bytes prefix = exchange.parameter().bytes();
     if (prefix.isEmpty()) {
       throw new ProblemException(
           ProblemCode.KEY_LENGTH,

@@ -3,11 +3,8 @@ package io.lockstep.http.quotas;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.NodeQuotas;
 import io.lockstep.kv.KvView;
@@ -16,13 +13,7 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** {@code /v1/usage} and {@code /v1/quotas}: show what prefixes and users use, and their quotas. */
-public final class UsageResource implements Resource {
-  /** The path of the largest prefixes and users. */
-  public static final String USAGE = "/v1/usage";
-
-  /** The path of those that have a quota. */
-  public static final String QUOTAS = "/v1/quotas";
-
+public final class UsageResource {
   private final Reads reads;
   private final NodeQuotas node;
 
@@ -31,14 +22,19 @@ public final class UsageResource implements Resource {
     this.node = node;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    boolean ofQuotas = exchange.target().path().equals(QUOTAS);
-    exchange.route(ofQuotas ? "GET /v1/quotas" : "GET /v1/usage");
-    AcceptHeader.json(exchange);
-    AllowedMethods.readOnly(exchange);
-    Function<UsageReport, JsonWriter> content =
-        ofQuotas ? UsageReport::quotas : usageOf(exchange.query());
+  /** Shows the largest prefixes and users. */
+  public void usage(Exchange exchange) {
+    exchange.refuseBody();
+    read(exchange, usageOf(exchange.query()));
+  }
+
+  /** Shows the prefixes and users that have a quota. */
+  public void quotas(Exchange exchange) {
+    exchange.refuseBody();
+    read(exchange, UsageReport::quotas);
+  }
+
+  private void read(Exchange exchange, Function<UsageReport, JsonWriter> content) {
     Consistency consistency = Consistency.of(exchange.query());
     exchange.query().finish();
     reads.readOwn(exchange, consistency, (x, view) -> answer(x, view, content));

@@ -72,19 +72,9 @@ public record Target(String path, @Nullable String rawQuery) {
     return slash;
   }
 
-  /** Decodes the path from a position to its end. */
-  public Bytes bytesFrom(int from) {
-    return PercentDecoding.bytes(path, from, path.length());
-  }
-
   /** Decodes the path between two positions. */
   public Bytes bytes(int from, int end) {
     return PercentDecoding.bytes(path, from, end);
-  }
-
-  /** Decodes the path from a position to its end, as text. */
-  public String textFrom(int from) {
-    return PercentDecoding.text(path, from, path.length());
   }
 
   /** Decodes the path between two positions, as text. */

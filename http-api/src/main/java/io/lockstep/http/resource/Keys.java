@@ -22,13 +22,9 @@ import io.lockstep.raft.bytes.Bytes;
 public final class Keys {
   private Keys() {}
 
-  /** The key in the path after {@code prefix}, or the one in {@code ?key_b64}. */
-  public static Bytes of(Exchange exchange, String prefix) {
-    String path = exchange.target().path();
-    Bytes inPath =
-        path.length() > prefix.length()
-            ? exchange.target().bytesFrom(prefix.length())
-            : Bytes.EMPTY;
+  /** The key in the path, or the one in {@code ?key_b64}. */
+  public static Bytes of(Exchange exchange) {
+    Bytes inPath = exchange.parameter().bytes();
     Bytes encoded = exchange.query().base64("key_b64");
     if (encoded == null) {
       return inPath;
@@ -37,6 +33,13 @@ public final class Keys {
       throw Query.bad("key_b64", "and a key in the path exclude each other: send only one");
     }
     return encoded;
+  }
+
+  /** The name in the path. Throws if it is too short or too long. */
+  public static Bytes nameOf(Exchange exchange) {
+    Bytes name = exchange.parameter().bytes();
+    requireName(name);
+    return name;
   }
 
   /** The error for a request that reads a compacted revision. */

@@ -6,21 +6,14 @@ import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.server.Exchange;
 
 /** {@code /v1/problems} and {@code /v1/problems/{code}}: the error codes and their meanings. */
-public final class ProblemsResource implements Resource {
+public final class ProblemsResource {
   /** The path of the list of all codes. */
   public static final String PATH = "/v1/problems";
 
   private static final String PREFIX = PATH + "/";
 
-  @Override
-  public boolean isPublic() {
-    return true;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /v1/problems");
-    AllowedMethods.readOnly(exchange);
+    exchange.refuseBody();
     exchange.query().finish();
     String path = exchange.target().path();
     if (path.equals(PATH)) {
@@ -28,9 +21,7 @@ public final class ProblemsResource implements Resource {
       return;
     }
     ProblemCode code =
-        path.startsWith(PREFIX)
-            ? ProblemCode.ofText(exchange.target().textFrom(PREFIX.length()))
-            : null;
+        path.startsWith(PREFIX) ? ProblemCode.ofText(exchange.parameter().text()) : null;
     if (code == null) {
       exchange.problem(
           Problem.of(

@@ -20,24 +20,19 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
 
 /** {@code GET /v1/requests/{key}}: the outcome of a request with an idempotency key. */
-public final class RequestsResource implements Resource {
-  /** The path prefix of the route; the key follows. */
-  public static final String PREFIX = "/v1/requests/";
-
+public final class RequestsResource {
   private final Reads reads;
 
   public RequestsResource(Reads reads) {
     this.reads = reads;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /v1/requests");
-    AllowedMethods.readOnly(exchange);
+    exchange.refuseBody();
     AcceptHeader.json(exchange);
     Consistency wanted = Consistency.of(exchange.query());
     exchange.query().finish();
-    Bytes key = IdempotencyKey.parse(exchange.target().textFrom(PREFIX.length()));
+    Bytes key = IdempotencyKey.parse(exchange.parameter().text());
     reads.readOwn(exchange, wanted, (x, view) -> show(x, view, key));
   }
 

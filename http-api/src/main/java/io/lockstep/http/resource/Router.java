@@ -1,84 +1,143 @@
 package io.lockstep.http.resource;
 
-import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.resource.PathRules.Option;
 import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Finds the resource of a raw path. Prefixes are tried in the order in which they were added: add
- * the busiest first. Must not change once it is in use.
+ * Finds the handler of a request. Paths with a parameter are tried in the order of their rows, so
+ * add the busiest first. Must not change once it is in use.
  */
 public final class Router {
-  private record Route(String path, boolean prefix, Resource resource) {
-    boolean matches(String rawPath) {
-      return prefix ? rawPath.startsWith(path) : rawPath.equals(path);
+  private static final Pattern ROW =
+      Pattern.compile(
+          "(?<method>\\S+) (?<start>[^{*:]+)(?<parameter>\\{\\w+}|\\*)?(:(?<verb>.+))?");
+  private static final Pattern WILDCARD = Pattern.compile("/?\\*$");
+
+  private record Protocol(Predicate<Exchange> accepts, Consumer<Exchange> handler) {}
+
+  private final Predicate<Exchange> redirect;
+  private final Map<String, PathOperations> exact = new HashMap<>();
+  private final Map<String, PathOperations> prefixes = new LinkedHashMap<>();
+  private final List<Protocol> protocols = new ArrayList<>();
+  private final List<String> rows = new ArrayList<>();
+
+  /** {@code redirect} may send a client to the leader, and returns whether it has done so. */
+  public Router(Predicate<Exchange> redirect) {
+    this.redirect = redirect;
+  }
+
+  /** Routes the requests of another protocol, such as gRPC, whatever their path. */
+  public void protocol(Predicate<Exchange> accepts, Consumer<Exchange> handler) {
+    protocols.add(new Protocol(accepts, handler));
+  }
+
+  /**
+   * Adds an operation.
+   *
+   * @param row the method, the path and the verb, as in {@code POST /v1/locks/{name}:acquire}. The
+   *     row is also the label in metrics and logs. The parameter {@code *} does not appear in the
+   *     label. The method {@code *} matches all methods, and sets no label
+   * @param rules the same object for all rows of a path
+   * @param handler responds now or later, or throws {@link ProblemException}
+   */
+  public Router add(String row, PathRules rules, Consumer<Exchange> handler) {
+    Matcher parts = ROW.matcher(row);
+    Invariant.check(parts.matches(), "a row has a method and a path");
+    String method = parts.group("method");
+    String start = parts.group("start");
+    String verb = parts.group("verb");
+    boolean hasParameter = parts.group("parameter") != null;
+    Consumer<Exchange> labelled =
+        method.equals(PathOperations.ANY_METHOD) ? handler : withLabel(row, handler);
+    if (verb == null) {
+      path(start, hasParameter, rules).addMethod(method, labelled);
+    } else if (hasParameter) {
+      path(start, true, rules).addVerb(verb, labelled);
+    } else {
+      addVerbOfCollection(start, verb, rules, labelled);
+    }
+    rows.add(row);
+    return this;
+  }
+
+  /** Serves both {@code /v1/leases:renew} and {@code /v1/leases?verb=renew}. */
+  private void addVerbOfCollection(
+      String start, String verb, PathRules rules, Consumer<Exchange> handler) {
+    PathOperations collection =
+        exact.computeIfAbsent(start, _ -> new PathOperations(start, false, rules));
+    collection.addVerb(verb, rules.beforeMethod().andThen(handler));
+    PathOperations withVerb = path(start + ":" + verb, false, rules);
+    if (collection.rules.has(Option.SEPARATE_VERBS)) {
+      withVerb.addMethod("POST", handler);
+    } else {
+      withVerb.addVerb(verb, handler);
     }
   }
 
-  private record Protocol(Predicate<Exchange> accepts, Resource resource) {}
-
-  private final List<Route> routes = new ArrayList<>();
-  private final List<Protocol> protocols = new ArrayList<>();
-
-  /** Routes the requests of another protocol, such as gRPC, whatever their path. */
-  public Router protocol(Predicate<Exchange> accepts, Resource resource) {
-    protocols.add(new Protocol(accepts, resource));
-    return this;
+  private PathOperations path(String start, boolean hasParameter, PathRules rules) {
+    PathOperations path =
+        (hasParameter ? prefixes : exact)
+            .computeIfAbsent(start, _ -> new PathOperations(start, hasParameter, rules));
+    Invariant.check(path.rules.equals(rules), "all rows of a path have the same rules");
+    return path;
   }
 
-  /** Routes all paths that start with {@code prefix} to {@code resource}. */
-  public Router prefix(String prefix, Resource resource) {
-    routes.add(new Route(prefix, true, resource));
-    return this;
+  private static Consumer<Exchange> withLabel(String row, Consumer<Exchange> handler) {
+    String label = WILDCARD.matcher(row).replaceFirst("");
+    return exchange -> {
+      exchange.route(label);
+      handler.accept(exchange);
+    };
   }
 
-  /** Routes exactly {@code path} to {@code resource}. */
-  public Router exact(String path, Resource resource) {
-    routes.add(new Route(path, false, resource));
-    return this;
-  }
-
-  /** Replaces the resource of each existing route whose path matches {@code chosen}. */
-  public void wrap(Predicate<String> chosen, UnaryOperator<Resource> wrapper) {
-    routes.replaceAll(
-        route ->
-            chosen.test(route.path())
-                ? new Route(route.path(), route.prefix(), wrapper.apply(route.resource()))
-                : route);
+  /** The rows in the order in which they were added. */
+  public List<String> rows() {
+    return List.copyOf(rows);
   }
 
   public void serve(Exchange exchange) {
     for (Protocol protocol : protocols) {
       if (protocol.accepts().test(exchange)) {
-        serve(exchange, protocol.resource());
+        UnsupportedHeaders.CONDITIONS.check(exchange);
+        protocol.handler().accept(exchange);
         return;
       }
     }
     ClusterCheck.requireCluster(exchange);
-    String path = exchange.target().path();
-    for (Route route : routes) {
-      if (route.matches(path)) {
-        serve(exchange, route.resource());
-        return;
-      }
-    }
-    exchange.problem(
-        Problem.of(
-            ProblemCode.NO_SUCH_ROUTE, "nothing is served at this path; /docs shows what is"));
-  }
-
-  private static void serve(Exchange exchange, Resource resource) {
-    if (!exchange.isRead()) {
-      resource.unsupportedHeaders().check(exchange);
-    }
-    if (resource.isPublic()) {
+    PathOperations path = find(exchange.target().path());
+    path.rules.headers().check(exchange);
+    if (path.rules.has(Option.PUBLIC)) {
       exchange.access().allowAlways();
     }
-    resource.serve(exchange);
+    if (path.rules.has(Option.LOCAL) || !redirect.test(exchange)) {
+      path.serve(exchange);
+    }
+  }
+
+  private PathOperations find(String rawPath) {
+    PathOperations found = exact.get(rawPath);
+    if (found != null) {
+      return found;
+    }
+    for (PathOperations path : prefixes.values()) {
+      if (rawPath.startsWith(path.start)) {
+        return path;
+      }
+    }
+    throw new ProblemException(
+        ProblemCode.NO_SUCH_ROUTE, "nothing is served at this path; /docs shows what is");
   }
 }

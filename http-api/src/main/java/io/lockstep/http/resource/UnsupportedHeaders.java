@@ -36,6 +36,31 @@ public record UnsupportedHeaders(
           "only writes of keys are conditional (PUT and DELETE /v1/kv, /v1/txn, /v1/counters)",
           null);
 
+  public static final UnsupportedHeaders OF_CLUSTER =
+      new UnsupportedHeaders(
+          CONDITIONS.guards(),
+          CONDITIONS.conditions(),
+          "omit it, because changes of the cluster are safe to repeat");
+
+  public static final UnsupportedHeaders OF_ACCESS =
+      onAnyCondition(
+          "changes of users and roles have no conditions",
+          "omit it, because the cluster would store the response, which may contain a secret");
+
+  public static final UnsupportedHeaders OF_TOUCH =
+      new UnsupportedHeaders(
+          null,
+          "to renew a key on a condition, put it again with ?ttl=30s and that condition",
+          null);
+
+  public static final UnsupportedHeaders OF_QUOTAS =
+      onAnyCondition(
+          "a change of a quota has no conditions",
+          "a change of a quota is safe to repeat without it");
+
+  public static final UnsupportedHeaders OF_IMPORT =
+      onAnyCondition("an import has no conditions", "an import is safe to repeat without it");
+
   /** Refuses all conditional headers, and gives {@code reason} for each of them. */
   public static UnsupportedHeaders onAnyCondition(String reason, @Nullable String idempotencyKey) {
     return new UnsupportedHeaders(reason, reason, idempotencyKey);
@@ -43,6 +68,9 @@ public record UnsupportedHeaders(
 
   /** Throws {@link ProblemException} if a write has an unsupported header. */
   public void check(Exchange exchange) {
+    if (exchange.isRead()) {
+      return;
+    }
     if (guards != null) {
       for (GuardKind kind : GuardHeaders.KINDS) {
         refuse(exchange, GuardHeaders.name(kind), guards);

@@ -5,6 +5,7 @@ import io.lockstep.http.connection.RequestChannel;
 import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.PathParameter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
@@ -16,6 +17,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -45,6 +47,7 @@ public final class Exchange {
   private @Nullable AuditRecord auditRecord;
   private @Nullable Target target;
   private @Nullable Query query;
+  private @Nullable PathParameter parameter;
   private boolean over;
   private boolean waitsForClients;
   private long timeoutDelayNanos;
@@ -79,6 +82,16 @@ public final class Exchange {
       query = Query.parse(target().rawQuery());
     }
     return query;
+  }
+
+  /** The variable part of the path; empty if the operation has none. */
+  public PathParameter parameter() {
+    return Objects.requireNonNull(parameter);
+  }
+
+  /** The router calls this before it calls the handler. */
+  public void parameter(PathParameter ofPath) {
+    parameter = ofPath;
   }
 
   /** Continues as if the client had requested {@code other}. */

@@ -65,6 +65,11 @@ public final class RequestRecord {
     route = name;
   }
 
+  /** Adds a query parameter to the route's label, because it changes the cost of the operation. */
+  public void variant(String parameter) {
+    route = route + "?" + parameter;
+  }
+
   /** Names the operation, if the route serves several. The metrics name only the route. */
   public void operation(String name) {
     operation = name;

@@ -1,19 +1,14 @@
 package io.lockstep.http.shards;
 
-import io.lockstep.http.locks.GrantSigner;
 import io.lockstep.http.locks.ListResource;
 import io.lockstep.http.locks.NameRemoval;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.FieldCodec;
@@ -23,36 +18,23 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.ShardLimits;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
-import io.lockstep.service.Coordinator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** {@code /v1/shards/{group}}: routes the requests, and serves those of operators. */
-public final class ShardsResource implements Resource {
-  /** The path of the list of groups. */
-  public static final String PATH = "/v1/shards";
-
-  /** The part of a path before the group. */
-  public static final String PREFIX = PATH + "/";
-
-  private static final String VERB_ROUTE = "POST /v1/shards/{group}:";
-
+/** {@code /v1/shards/{group}}: serves the requests of operators. */
+public final class ShardsResource {
   private final Mutations mutations;
   private final Reads reads;
-  private final WorkerRequests workers;
 
-  public ShardsResource(
-      Coordinator coordinator, Mutations mutations, Reads reads, GrantSigner signer) {
+  public ShardsResource(Mutations mutations, Reads reads) {
     this.mutations = mutations;
     this.reads = reads;
-    this.workers = new WorkerRequests(coordinator, mutations, reads, signer);
   }
 
-  /** The resource for {@link #PATH}. */
-  public static Resource list(Reads reads) {
+  /** The list of groups. */
+  public static ListResource list(Reads reads) {
     return new ListResource(
         reads,
-        PATH,
         ObjectKind.SHARD,
         query -> {
           boolean problems = query.flag("problems");
@@ -60,26 +42,14 @@ public final class ShardsResource implements Resource {
         });
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    exchange.route("/v1/shards/{group}");
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> show(exchange);
-      case "DELETE" -> {
-        exchange.route("DELETE /v1/shards/{group}");
-        Keys.requireGroup(exchange.target().bytesFrom(PREFIX.length()));
-        NameRemoval.serve(exchange, PREFIX, mutations, Command.DeleteGroup::new);
-      }
-      case "POST" -> post(exchange);
-      default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, POST, DELETE");
-    }
+  public void delete(Exchange exchange) {
+    Keys.requireGroup(exchange.parameter().bytes());
+    NameRemoval.serve(exchange, mutations, Command.DeleteGroup::new);
   }
 
-  private void show(Exchange exchange) {
-    exchange.route("GET /v1/shards/{group}");
+  public void show(Exchange exchange) {
     exchange.refuseBody();
-    Bytes group = exchange.target().bytesFrom(PREFIX.length());
+    Bytes group = exchange.parameter().bytes();
     Keys.requireGroup(group);
     Query query = exchange.query();
     String worker = query.text("worker");
@@ -97,29 +67,22 @@ public final class ShardsResource implements Resource {
             new GroupStatus(view, GroupStatus.require(view, group)).send(x, summary, worker));
   }
 
-  private void post(Exchange exchange) {
-    PathVerb target = PathVerb.of(exchange, PREFIX);
-    Bytes group = target.name();
-    Consumer<JsonBody> handler =
-        switch (target.verb()) {
-          case "join" -> json -> workers.join(exchange, group, json);
-          case "release" -> json -> workers.release(exchange, group, json);
-          case "give-back" -> json -> workers.giveBack(exchange, group, json);
-          case "sign" -> json -> workers.sign(exchange, group, json);
-          case "resize" -> json -> resize(exchange, group, json);
-          case "remove" -> json -> remove(exchange, group, json);
-          case "drain" -> json -> drain(exchange, group, json);
-          default ->
-              throw target.refuse(
-                  "join", "release", "give-back", "sign", "resize", "remove", "drain");
-        };
-    exchange.route(VERB_ROUTE + target.verb());
-    Keys.requireGroup(group);
-    exchange.query().finish();
-    exchange.body(body -> handler.accept(JsonBody.parse(body)));
+  /** Serves a verb of a group, after its body has arrived. */
+  public interface GroupVerb {
+    void serve(Exchange exchange, Bytes group, JsonBody json);
   }
 
-  private void resize(Exchange exchange, Bytes group, JsonBody json) {
+  /** Returns a handler that reads the group and the body for {@code verb}. */
+  public static Consumer<Exchange> withBody(GroupVerb verb) {
+    return exchange -> {
+      Bytes group = exchange.parameter().bytes();
+      Keys.requireGroup(group);
+      exchange.query().finish();
+      exchange.body(body -> verb.serve(exchange, group, JsonBody.parse(body)));
+    };
+  }
+
+  public void resize(Exchange exchange, Bytes group, JsonBody json) {
     int count = json.numberIn("count", 1, ShardLimits.COUNT_MAX);
     json.finish();
     mutations.submit(
@@ -133,7 +96,7 @@ public final class ShardsResource implements Resource {
                 x.json().begin().key("name", group).field("count", count).end()));
   }
 
-  private void drain(Exchange exchange, Bytes group, JsonBody json) {
+  public void drain(Exchange exchange, Bytes group, JsonBody json) {
     List<String> names = json.texts("workers", ShardLimits.WORKERS_MAX);
     boolean cancel = json.bool("cancel", false);
     json.finish();
@@ -157,7 +120,7 @@ public final class ShardsResource implements Resource {
         });
   }
 
-  private void remove(Exchange exchange, Bytes group, JsonBody json) {
+  public void remove(Exchange exchange, Bytes group, JsonBody json) {
     String worker = WorkerRequests.workerName(json);
     json.finish();
     mutations.submit(

@@ -33,9 +33,9 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** Serves the requests of a worker: join, release, give back and sign. */
-record WorkerRequests(
+public record WorkerRequests(
     Coordinator coordinator, Mutations mutations, Reads reads, GrantSigner signer) {
-  void join(Exchange exchange, Bytes group, JsonBody json) {
+  public void join(Exchange exchange, Bytes group, JsonBody json) {
     String worker = workerName(json);
     int count = json.numberIn("count", 1, ShardLimits.COUNT_MAX, 0);
     long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
@@ -54,7 +54,7 @@ record WorkerRequests(
         });
   }
 
-  void release(Exchange exchange, Bytes group, JsonBody json) {
+  public void release(Exchange exchange, Bytes group, JsonBody json) {
     LeaseId lease = json.lease("lease");
     List<ShardToken> shards = shards(json, WorkerRequests::grant);
     mutations.submit(
@@ -67,7 +67,7 @@ record WorkerRequests(
         });
   }
 
-  void giveBack(Exchange exchange, Bytes group, JsonBody json) {
+  public void giveBack(Exchange exchange, Bytes group, JsonBody json) {
     LeaseId lease = json.lease("lease");
     List<FailedShard> shards = shards(json, item -> new FailedShard(grant(item), reason(item)));
     mutations.submit(
@@ -80,7 +80,7 @@ record WorkerRequests(
         });
   }
 
-  void sign(Exchange exchange, Bytes group, JsonBody json) {
+  public void sign(Exchange exchange, Bytes group, JsonBody json) {
     LeaseId lease = json.lease("lease");
     ShardName shard = new ShardName(group, shardNumber(json));
     json.finish();

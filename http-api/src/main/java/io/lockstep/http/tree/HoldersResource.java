@@ -1,7 +1,6 @@
 package io.lockstep.http.tree;
 
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Verb;
@@ -17,10 +16,7 @@ import org.jspecify.annotations.Nullable;
  * with their sessions. The oldest is first, so it holds the lock. The route is for operators: it
  * ignores ACLs, and so shows neither data nor ACLs.
  */
-public final class HoldersResource implements Resource {
-  /** The part of a path before the path of the node. */
-  public static final String PREFIX = "/v1/tree/holders/";
-
+public final class HoldersResource {
   private static final Comparator<Znode> OLDEST_FIRST =
       Comparator.comparingLong(Znode::czxid).thenComparing(Znode::key);
 
@@ -30,11 +26,9 @@ public final class HoldersResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /v1/tree/holders");
     TreeReader.begin(exchange);
-    String path = TreeTargets.path(exchange, PREFIX);
+    String path = TreeTargets.path(exchange);
     Ranking<Znode> oldest = new Ranking<>(OLDEST_FIRST, TreeTargets.limit(exchange.query()));
     List<Need> needs = List.of(SessionsResource.TO_READ, TreeReader.onSubtree(Verb.READ, path));
     TreeReader.read(

@@ -5,12 +5,8 @@ import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Failure;
@@ -21,56 +17,40 @@ import io.lockstep.kv.command.ImportedNode;
 import io.lockstep.kv.command.TreeResult;
 import io.lockstep.service.Coordinator;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * {@code POST /v1/tree/import} inserts nodes of another ZooKeeper. {@code POST /v1/tree/compare}
  * takes the same body, needs the same permissions, and writes nothing.
  */
-public final class ImportResource implements Resource {
-  public static final String IMPORT = "/v1/tree/import";
-  public static final String COMPARE = "/v1/tree/compare";
-
-  private final String path;
+public final class ImportResource {
   private final TreeBodies bodies;
   private final Mutations mutations;
   private final Reads reads;
 
-  /** Serves {@link #IMPORT} or {@link #COMPARE}. */
-  public ImportResource(String path, Coordinator coordinator, Mutations mutations, Reads reads) {
+  public ImportResource(Coordinator coordinator, Mutations mutations, Reads reads) {
     this.bodies = new TreeBodies(coordinator);
-    this.path = path;
     this.mutations = mutations;
     this.reads = reads;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return UnsupportedHeaders.onAnyCondition(
-        "an import has no conditions", "an import is safe to repeat without it");
+  public void insert(Exchange exchange) {
+    read(exchange, (command, json) -> write(exchange, command, json));
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    if (path.equals(IMPORT)) {
-      exchange.route("POST /v1/tree/import");
-    } else {
-      exchange.route("POST /v1/tree/compare");
-    }
-    AcceptHeader.json(exchange);
-    AllowedMethods.postOnly(exchange);
+  public void compare(Exchange exchange) {
+    read(exchange, (command, _) -> compareWithTree(exchange, command));
+  }
+
+  private void read(Exchange exchange, BiConsumer<ImportNodes, JsonBody> then) {
     exchange.query().finish();
     List<Identity> identities = TreeCaller.identities(exchange);
     bodies.read(
         exchange,
         json -> {
           List<Identity> all = TreeCaller.withUser(exchange, identities);
-          ImportNodes command =
-              new ImportNodes(new ImportBatch(exchange.address(), all, ImportBody.nodes(json)));
-          if (path.equals(IMPORT)) {
-            write(exchange, command, json);
-          } else {
-            compare(exchange, command);
-          }
+          ImportBatch batch = new ImportBatch(exchange.address(), all, ImportBody.nodes(json));
+          then.accept(new ImportNodes(batch), json);
         });
   }
 
@@ -93,7 +73,7 @@ public final class ImportResource implements Resource {
         });
   }
 
-  private void compare(Exchange exchange, ImportNodes command) {
+  private void compareWithTree(Exchange exchange, ImportNodes command) {
     TreeReader.read(
         reads,
         exchange,

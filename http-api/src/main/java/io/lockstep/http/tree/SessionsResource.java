@@ -4,10 +4,8 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Failure;
@@ -29,12 +27,7 @@ import org.jspecify.annotations.Nullable;
  * {@code /v1/tree/sessions}: lists, shows and removes the sessions of ZooKeeper's clients. A
  * session is a lease, so the permissions for all leases apply. ACLs do not.
  */
-public final class SessionsResource implements Resource {
-  public static final String PATH = "/v1/tree/sessions";
-
-  /** The part of a path before the id. */
-  public static final String PREFIX = PATH + "/";
-
+public final class SessionsResource {
   static final Need TO_READ = Need.on(ObjectKind.LEASE, Verb.READ);
 
   private final Mutations mutations;
@@ -45,24 +38,7 @@ public final class SessionsResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    if (exchange.target().path().equals(PATH)) {
-      list(exchange);
-      return;
-    }
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> show(exchange);
-      case "DELETE" -> remove(exchange);
-      default -> {
-        exchange.route("tree-sessions");
-        AllowedMethods.notAllowed(exchange, "GET, HEAD, DELETE");
-      }
-    }
-  }
-
-  private void list(Exchange exchange) {
-    exchange.route("GET /v1/tree/sessions");
+  public void list(Exchange exchange) {
     TreeReader.begin(exchange);
     long after = TreeTargets.sessionAfter(exchange.query());
     int limit = TreeTargets.limit(exchange.query());
@@ -90,8 +66,7 @@ public final class SessionsResource implements Resource {
             .then(json -> TreeFields.next(json.field("count", all.size()), last)));
   }
 
-  private void show(Exchange exchange) {
-    exchange.route("GET /v1/tree/sessions/{id}");
+  public void show(Exchange exchange) {
     TreeReader.begin(exchange);
     long id = idOf(exchange);
     String after = TreeTargets.nameAfter(exchange.query());
@@ -110,8 +85,7 @@ public final class SessionsResource implements Resource {
         });
   }
 
-  private void remove(Exchange exchange) {
-    exchange.route("DELETE /v1/tree/sessions/{id}");
+  public void remove(Exchange exchange) {
     exchange.refuseBody();
     AcceptHeader.json(exchange);
     long id = idOf(exchange);
@@ -130,7 +104,7 @@ public final class SessionsResource implements Resource {
   }
 
   private static long idOf(Exchange exchange) {
-    return TreeTargets.session(exchange.target().textFrom(PREFIX.length()));
+    return TreeTargets.session(exchange.parameter().text());
   }
 
   /** A session with a page of those of its nodes that the client's roles cover. */

@@ -3,7 +3,6 @@ package io.lockstep.http.tree;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.tree.ChildCursor;
@@ -17,10 +16,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/tree/sizes/{path}}: lists the largest subtrees below a node. */
-public final class SizesResource implements Resource {
-  /** The part of a path before the path of the node. */
-  public static final String PREFIX = "/v1/tree/sizes/";
-
+public final class SizesResource {
   private static final int DEPTH_MAX = 16;
 
   private final Reads reads;
@@ -31,11 +27,9 @@ public final class SizesResource implements Resource {
 
   private record Subtree(Znode top, SubtreeSize size) {}
 
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /v1/tree/sizes");
     TreeReader.begin(exchange);
-    String path = TreeTargets.path(exchange, PREFIX);
+    String path = TreeTargets.path(exchange);
     Query query = exchange.query();
     int depth = (int) query.number("depth", 1, DEPTH_MAX, 1);
     Ranking<Subtree> largest = new Ranking<>(order(query.text("by")), TreeTargets.limit(query));

@@ -7,10 +7,8 @@ import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.TreeError;
@@ -29,10 +27,7 @@ import java.util.List;
  * {@code /v1/tree/subtrees/{path}}: {@code GET} shows the nodes that a deletion would remove, and
  * {@code DELETE} removes the next of them.
  */
-public final class SubtreesResource implements Resource {
-  /** The part of a path before the path of the node. */
-  public static final String PREFIX = "/v1/tree/subtrees/";
-
+public final class SubtreesResource {
   /** Bounds the size and the work of one command: about 4,000 usual nodes. */
   private static final long STEP_WEIGHT_MAX = 1 << 20;
 
@@ -46,20 +41,7 @@ public final class SubtreesResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> preview(exchange);
-      case "DELETE" -> delete(exchange);
-      default -> {
-        exchange.route("tree-subtrees");
-        AllowedMethods.notAllowed(exchange, "GET, HEAD, DELETE");
-      }
-    }
-  }
-
-  private void preview(Exchange exchange) {
-    exchange.route("GET /v1/tree/subtrees");
+  public void preview(Exchange exchange) {
     TreeReader.begin(exchange);
     String path = deletablePath(exchange);
     int limit = TreeTargets.limit(exchange.query());
@@ -70,8 +52,7 @@ public final class SubtreesResource implements Resource {
         reader -> new Preview(reader, path, limit).run());
   }
 
-  private void delete(Exchange exchange) {
-    exchange.route("DELETE /v1/tree/subtrees");
+  public void delete(Exchange exchange) {
     exchange.refuseBody();
     AcceptHeader.json(exchange);
     String path = deletablePath(exchange);
@@ -88,7 +69,7 @@ public final class SubtreesResource implements Resource {
   }
 
   private static String deletablePath(Exchange exchange) {
-    String path = TreeTargets.path(exchange, PREFIX);
+    String path = TreeTargets.path(exchange);
     if (ZnodePaths.isBuiltIn(path)) {
       throw refusal(TreeError.BAD_ARGUMENTS);
     }

@@ -6,7 +6,6 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.ListResponse;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
@@ -46,9 +45,9 @@ final class TreeReader {
     this.access = view.treeAccess(principal, TreeCaller.withUser(exchange, identities));
   }
 
-  /** Checks the method and the media type of a request that only reads. */
+  /** Checks the body and the media type of a request that only reads. */
   static void begin(Exchange exchange) {
-    AllowedMethods.readOnly(exchange);
+    exchange.refuseBody();
     AcceptHeader.json(exchange);
   }
 

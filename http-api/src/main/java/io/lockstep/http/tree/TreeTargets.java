@@ -18,9 +18,9 @@ final class TreeTargets {
 
   private TreeTargets() {}
 
-  /** The node's path after {@code prefix}. The client may omit its first slash. */
-  static String path(Exchange exchange, String prefix) {
-    Bytes rest = exchange.target().bytesFrom(prefix.length());
+  /** The node's path. The client may omit its first slash. */
+  static String path(Exchange exchange) {
+    Bytes rest = exchange.parameter().bytes();
     String path = rest.utf8().startsWith(ZnodePaths.ROOT) ? rest.utf8() : '/' + rest.utf8();
     if (!Utf8.valid(rest) || !ZnodePaths.isValid(path)) {
       throw new ProblemException(

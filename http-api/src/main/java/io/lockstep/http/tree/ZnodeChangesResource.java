@@ -4,7 +4,6 @@ import io.lockstep.http.keys.ChangePage;
 import io.lockstep.http.keys.ChangeQuery;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.Verb;
@@ -18,21 +17,16 @@ import io.lockstep.kv.work.WorkMeter;
 import java.util.List;
 
 /** {@code GET /v1/tree/changes/{path}}: lists the past changes of a node or a subtree. */
-public final class ZnodeChangesResource implements Resource {
-  /** The part of a path before the path of the node. */
-  public static final String PREFIX = "/v1/tree/changes/";
-
+public final class ZnodeChangesResource {
   private final Reads reads;
 
   public ZnodeChangesResource(Reads reads) {
     this.reads = reads;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /v1/tree/changes");
     TreeReader.begin(exchange);
-    String path = TreeTargets.path(exchange, PREFIX);
+    String path = TreeTargets.path(exchange);
     boolean subtree = exchange.query().flag("subtree");
     ChangeQuery wanted = ChangeQuery.of(exchange);
     TreeReader.read(

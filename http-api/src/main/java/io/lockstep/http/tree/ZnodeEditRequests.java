@@ -16,6 +16,7 @@ import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.ZnodePaths;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,11 +24,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, sets and deletes one persistent node. */
-record ZnodeEditRequests(TreeBodies bodies, Mutations mutations, Reads reads) {
+public final class ZnodeEditRequests {
   private static final int NEW_PARENTS_MAX = 64;
 
-  void create(Exchange exchange) {
-    exchange.route("POST /v1/tree/nodes");
+  private final TreeBodies bodies;
+  private final Mutations mutations;
+  private final Reads reads;
+
+  public ZnodeEditRequests(Coordinator coordinator, Mutations mutations, Reads reads) {
+    this.bodies = new TreeBodies(coordinator);
+    this.mutations = mutations;
+    this.reads = reads;
+  }
+
+  public void create(Exchange exchange) {
     String path = begin(exchange);
     bodies.read(
         exchange,
@@ -65,8 +75,7 @@ record ZnodeEditRequests(TreeBodies bodies, Mutations mutations, Reads reads) {
     return steps;
   }
 
-  void set(Exchange exchange) {
-    exchange.route("PUT /v1/tree/nodes");
+  public void set(Exchange exchange) {
     String path = begin(exchange);
     int version = version(exchange);
     bodies.read(
@@ -98,8 +107,7 @@ record ZnodeEditRequests(TreeBodies bodies, Mutations mutations, Reads reads) {
         });
   }
 
-  void delete(Exchange exchange) {
-    exchange.route("DELETE /v1/tree/nodes");
+  public void delete(Exchange exchange) {
     exchange.refuseBody();
     String path = begin(exchange);
     TreeStep step = new TreeStep.Delete(path, version(exchange));
@@ -115,7 +123,7 @@ record ZnodeEditRequests(TreeBodies bodies, Mutations mutations, Reads reads) {
 
   private static String begin(Exchange exchange) {
     AcceptHeader.json(exchange);
-    return TreeTargets.path(exchange, ZnodesResource.PREFIX);
+    return TreeTargets.path(exchange);
   }
 
   private static int version(Exchange exchange) {

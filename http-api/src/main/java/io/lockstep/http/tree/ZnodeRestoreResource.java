@@ -2,11 +2,8 @@ package io.lockstep.http.tree;
 
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.ImportBatch;
@@ -28,10 +25,7 @@ import java.util.function.UnaryOperator;
  * {@code POST /v1/tree/restore/{path}}: gives nodes the data and ACLs that they have in a backup.
  * Without {@code preview_revision}, it only compares them.
  */
-public final class ZnodeRestoreResource implements Resource {
-  /** The part of a path before the path of the node. */
-  public static final String PREFIX = "/v1/tree/restore/";
-
+public final class ZnodeRestoreResource {
   private final TreeBodies bodies;
   private final Mutations mutations;
   private final Reads reads;
@@ -42,12 +36,8 @@ public final class ZnodeRestoreResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("POST /v1/tree/restore");
-    AcceptHeader.json(exchange);
-    AllowedMethods.postOnly(exchange);
-    String top = TreeTargets.path(exchange, PREFIX);
+    String top = TreeTargets.path(exchange);
     bodies.read(
         exchange,
         json -> {

@@ -6,10 +6,8 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.apply.ZnodeRevertPlan;
 import io.lockstep.kv.apply.ZnodeRevertStep;
@@ -27,10 +25,7 @@ import java.util.Objects;
  * {@code /v1/tree/revert/{path}}: {@code GET} shows how a subtree differs from an earlier revision,
  * and {@code POST} returns its next nodes to that revision.
  */
-public final class ZnodeRevertResource implements Resource {
-  /** The part of a path before the path of the node. */
-  public static final String PREFIX = "/v1/tree/revert/";
-
+public final class ZnodeRevertResource {
   private final Mutations mutations;
   private final Reads reads;
 
@@ -39,22 +34,9 @@ public final class ZnodeRevertResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    if (exchange.method().equals("POST")) {
-      revert(exchange);
-    } else if (exchange.isRead()) {
-      preview(exchange);
-    } else {
-      exchange.route("tree-revert");
-      AllowedMethods.notAllowed(exchange, "GET, HEAD, POST");
-    }
-  }
-
-  private void preview(Exchange exchange) {
-    exchange.route("GET /v1/tree/revert");
+  public void preview(Exchange exchange) {
     TreeReader.begin(exchange);
-    String path = TreeTargets.path(exchange, PREFIX);
+    String path = TreeTargets.path(exchange);
     RevertTarget target = RevertTarget.of(exchange);
     int limit = TreeTargets.limit(exchange.query());
     TreeReader.read(
@@ -64,10 +46,9 @@ public final class ZnodeRevertResource implements Resource {
         reader -> new ZnodeRevertPreview(reader, path, target, limit).run());
   }
 
-  private void revert(Exchange exchange) {
-    exchange.route("POST /v1/tree/revert");
+  public void revert(Exchange exchange) {
     AcceptHeader.json(exchange);
-    String path = TreeTargets.path(exchange, PREFIX);
+    String path = TreeTargets.path(exchange);
     boolean all = exchange.query().flag("all");
     exchange.query().finish();
     if (path.equals(ZnodePaths.ROOT) && !all) {

@@ -1,53 +1,29 @@
 package io.lockstep.http.tree;
 
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.AllowedMethods;
-import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Stat;
 import io.lockstep.kv.tree.ChildCursor;
 import io.lockstep.kv.tree.SubtreeSize;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.tree.ZnodeKind;
-import io.lockstep.service.Coordinator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/tree/nodes/{path}}: shows a node and a page of its children, or changes it. */
-public final class ZnodesResource implements Resource {
-  /** The part of a path before the path of the node. */
-  public static final String PREFIX = "/v1/tree/nodes/";
-
+/** {@code /v1/tree/nodes/{path}}: shows a node and a page of its children. */
+public final class ZnodesResource {
   private final Reads reads;
-  private final ZnodeEditRequests edits;
 
-  public ZnodesResource(Coordinator coordinator, Mutations mutations, Reads reads) {
-    this.edits = new ZnodeEditRequests(new TreeBodies(coordinator), mutations, reads);
+  public ZnodesResource(Reads reads) {
     this.reads = reads;
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> show(exchange);
-      case "POST" -> edits.create(exchange);
-      case "PUT" -> edits.set(exchange);
-      case "DELETE" -> edits.delete(exchange);
-      default -> {
-        exchange.route("tree-nodes");
-        AllowedMethods.notAllowed(exchange, "GET, HEAD, POST, PUT, DELETE");
-      }
-    }
-  }
-
-  private void show(Exchange exchange) {
-    exchange.route("GET /v1/tree/nodes");
+  public void show(Exchange exchange) {
     TreeReader.begin(exchange);
-    String path = TreeTargets.path(exchange, PREFIX);
+    String path = TreeTargets.path(exchange);
     String after = TreeTargets.nameAfter(exchange.query());
     String start = Objects.requireNonNullElse(exchange.query().text("prefix"), "");
     int limit = TreeTargets.limit(exchange.query());

@@ -5,7 +5,6 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
@@ -19,14 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits changes of users and roles. */
 public final class AccessChanges {
-  /**
-   * Changes of users and roles accept no conditions and no idempotency key. Each change is either
-   * safe to repeat, or returns a secret that must not be stored.
-   */
-  static final UnsupportedHeaders UNSUPPORTED =
-      UnsupportedHeaders.onAnyCondition(
-          "changes of users and roles have no conditions",
-          "omit it, because the cluster would store the response, which may contain a secret");
 
   private final Coordinator coordinator;
   private final Mutations mutations;
@@ -73,5 +64,10 @@ public final class AccessChanges {
       }
     }
     return List.copyOf(new TreeSet<>(names));
+  }
+
+  /** The name of a user or role in the path. Throws if it is invalid. */
+  public static String nameOf(Exchange exchange) {
+    return name(exchange.parameter().bytes());
   }
 }

@@ -5,11 +5,7 @@ import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.Rights;
@@ -25,10 +21,7 @@ import java.util.List;
  * {@code /v1/auth}: shows and sets the enforcement mode, and lists the requests that lacked a
  * permission.
  */
-public final class AuthResource implements Resource {
-  /** The path. */
-  public static final String PATH = "/v1/auth";
-
+public final class AuthResource {
   /** A response lists at most this many permissions for each kind of object and each verb. */
   private static final int RANGES_MAX = 100;
 
@@ -42,30 +35,17 @@ public final class AuthResource implements Resource {
     this.refused = refused;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return AccessChanges.UNSUPPORTED;
+  public void get(Exchange exchange) {
+    exchange.refuseBody();
+    boolean permissions = exchange.query().flag("permissions");
+    Consistency consistency = Consistency.of(exchange.query());
+    exchange.query().finish();
+    reads.readOwn(exchange, consistency, (x, view) -> show(x, view, permissions));
   }
 
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    switch (exchange.method()) {
-      case "GET", "HEAD" -> {
-        exchange.route("GET /v1/auth");
-        exchange.refuseBody();
-        boolean permissions = exchange.query().flag("permissions");
-        Consistency consistency = Consistency.of(exchange.query());
-        exchange.query().finish();
-        reads.readOwn(exchange, consistency, (x, view) -> show(x, view, permissions));
-      }
-      case "POST" -> {
-        exchange.route("POST /v1/auth");
-        exchange.query().finish();
-        exchange.body(body -> setMode(exchange, JsonBody.parse(body)));
-      }
-      default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, POST");
-    }
+  public void set(Exchange exchange) {
+    exchange.query().finish();
+    exchange.body(body -> setMode(exchange, JsonBody.parse(body)));
   }
 
   /**

@@ -7,13 +7,9 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.ListResponse;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.Need;
@@ -28,11 +24,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** {@code /v1/roles}: roles and their permissions. */
-public final class RolesResource implements Resource {
-  /** The path of all roles. */
-  public static final String PATH = "/v1/roles";
-
-  private static final String PREFIX = PATH + "/";
+public final class RolesResource {
   private static final String ON_TREE = "tree_permissions";
   private static final Need TO_READ = Need.on(ObjectKind.USER, Verb.READ);
 
@@ -44,33 +36,8 @@ public final class RolesResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return AccessChanges.UNSUPPORTED;
-  }
-
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    String path = exchange.target().path();
-    if (path.equals(PATH)) {
-      exchange.route("GET /v1/roles");
-      AllowedMethods.readOnly(exchange);
-      list(exchange);
-    } else if (!path.startsWith(PREFIX)) {
-      exchange.problem(Problem.of(ProblemCode.NO_SUCH_ROUTE, "nothing is served at this path"));
-    } else {
-      String name = AccessChanges.name(exchange.target().bytesFrom(PREFIX.length()));
-      switch (exchange.method()) {
-        case "GET", "HEAD" -> show(exchange, name);
-        case "PUT" -> put(exchange, name);
-        case "DELETE" -> delete(exchange, name);
-        default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, PUT, DELETE");
-      }
-    }
-  }
-
-  private void list(Exchange exchange) {
+  public void list(Exchange exchange) {
+    exchange.refuseBody();
     Consistency consistency = Consistency.of(exchange.query());
     exchange.query().finish();
     reads.read(
@@ -91,8 +58,8 @@ public final class RolesResource implements Resource {
         });
   }
 
-  private void show(Exchange exchange, String name) {
-    exchange.route("GET /v1/roles/{name}");
+  public void show(Exchange exchange) {
+    String name = AccessChanges.nameOf(exchange);
     exchange.refuseBody();
     Consistency consistency = Consistency.of(exchange.query());
     exchange.query().finish();
@@ -144,8 +111,8 @@ public final class RolesResource implements Resource {
         .toList();
   }
 
-  private void put(Exchange exchange, String name) {
-    exchange.route("PUT /v1/roles/{name}");
+  public void put(Exchange exchange) {
+    String name = AccessChanges.nameOf(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {
@@ -162,8 +129,8 @@ public final class RolesResource implements Resource {
         });
   }
 
-  private void delete(Exchange exchange, String name) {
-    exchange.route("DELETE /v1/roles/{name}");
+  public void delete(Exchange exchange) {
+    String name = AccessChanges.nameOf(exchange);
     exchange.query().finish();
     exchange.refuseBody();
     changes.submit(

@@ -8,13 +8,8 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
@@ -33,11 +28,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/users}: users and their authentication tokens. */
-public final class UsersResource implements Resource {
-  /** The path of all users. */
-  public static final String PATH = "/v1/users";
-
-  private static final String PREFIX = PATH + "/";
+public final class UsersResource {
   private static final Need TO_READ = Need.on(ObjectKind.USER, Verb.READ);
   private static final Need TO_CHANGE = Need.on(ObjectKind.USER, Verb.ADMIN);
   private static final int LIMIT_MAX = 1_000;
@@ -50,38 +41,8 @@ public final class UsersResource implements Resource {
     this.reads = reads;
   }
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return AccessChanges.UNSUPPORTED;
-  }
-
-  @Override
-  public void serve(Exchange exchange) {
-    AcceptHeader.json(exchange);
-    String path = exchange.target().path();
-    if (path.equals(PATH)) {
-      exchange.route("GET /v1/users");
-      AllowedMethods.readOnly(exchange);
-      list(exchange);
-    } else if (!path.startsWith(PREFIX)) {
-      exchange.problem(Problem.of(ProblemCode.NO_SUCH_ROUTE, "nothing is served at this path"));
-    } else {
-      switch (exchange.method()) {
-        case "GET", "HEAD" -> show(exchange, nameOf(exchange));
-        case "PUT" -> put(exchange, nameOf(exchange));
-        case "DELETE" -> delete(exchange, nameOf(exchange));
-        case "POST" ->
-            issue(exchange, AccessChanges.name(PathVerb.name(exchange, PREFIX, "issue")));
-        default -> AllowedMethods.notAllowed(exchange, "GET, HEAD, PUT, POST, DELETE");
-      }
-    }
-  }
-
-  private static String nameOf(Exchange exchange) {
-    return AccessChanges.name(exchange.target().bytesFrom(PREFIX.length()));
-  }
-
-  private void list(Exchange exchange) {
+  public void list(Exchange exchange) {
+    exchange.refuseBody();
     Query query = exchange.query();
     int limit = (int) query.number("limit", 1, LIMIT_MAX, LIMIT_MAX);
     String after = query.text("after");
@@ -112,8 +73,8 @@ public final class UsersResource implements Resource {
         });
   }
 
-  private void show(Exchange exchange, String name) {
-    exchange.route("GET /v1/users/{name}");
+  public void show(Exchange exchange) {
+    String name = AccessChanges.nameOf(exchange);
     exchange.refuseBody();
     Consistency consistency = Consistency.of(exchange.query());
     exchange.query().finish();
@@ -184,8 +145,8 @@ public final class UsersResource implements Resource {
     }
   }
 
-  private void put(Exchange exchange, String name) {
-    exchange.route("PUT /v1/users/{name}");
+  public void put(Exchange exchange) {
+    String name = AccessChanges.nameOf(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {
@@ -229,8 +190,8 @@ public final class UsersResource implements Resource {
                 }));
   }
 
-  private void issue(Exchange exchange, String name) {
-    exchange.route("POST /v1/users/{name}:issue");
+  public void issue(Exchange exchange) {
+    String name = AccessChanges.nameOf(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {
@@ -259,8 +220,8 @@ public final class UsersResource implements Resource {
         });
   }
 
-  private void delete(Exchange exchange, String name) {
-    exchange.route("DELETE /v1/users/{name}");
+  public void delete(Exchange exchange) {
+    String name = AccessChanges.nameOf(exchange);
     String token = exchange.query().text("token");
     exchange.query().finish();
     exchange.refuseBody();

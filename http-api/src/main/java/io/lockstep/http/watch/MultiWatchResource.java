@@ -6,11 +6,8 @@ import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.SelectionParser;
-import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
@@ -32,10 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * {@code POST /v1/watch}: several watches on one stream, each with an id. {@code GET} on the same
  * path is a single watch.
  */
-public final class MultiWatchResource implements Resource {
-  /** The route. */
-  public static final String PATH = "/v1/watch";
-
+public final class MultiWatchResource {
   /** The maximum number of watches on one stream. */
   public static final int WATCHES_MAX = 1_000;
 
@@ -62,22 +56,7 @@ public final class MultiWatchResource implements Resource {
   private record Requested(
       String id, Selection selection, long from, boolean initial, boolean previous) {}
 
-  @Override
-  public UnsupportedHeaders unsupportedHeaders() {
-    return UnsupportedHeaders.NOTHING;
-  }
-
-  @Override
   public void serve(Exchange exchange) {
-    switch (exchange.method()) {
-      case "GET" -> singleWatch.serve(exchange);
-      case "POST" -> watchSeveral(exchange);
-      default -> AllowedMethods.notAllowed(exchange, "GET, POST");
-    }
-  }
-
-  private void watchSeveral(Exchange exchange) {
-    exchange.route("POST /v1/watch");
     ClusterCheck.require(exchange);
     exchange.query().finish();
     WatchFormat format = WatchResource.formatOf(exchange);

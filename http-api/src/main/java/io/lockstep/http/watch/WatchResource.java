@@ -8,10 +8,8 @@ import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.SelectionParser;
 import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.ClusterDirectory;
@@ -27,10 +25,7 @@ import io.vertx.core.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/watch}: streams of changes. */
-public final class WatchResource implements Resource {
-  /** The path prefix of the route; the key follows. */
-  public static final String PREFIX = "/v1/watch/";
-
+public final class WatchResource {
   /** Stands for a watch that begins at the current revision. */
   private static final long NOW = -1;
 
@@ -49,18 +44,12 @@ public final class WatchResource implements Resource {
     this.hub = hub;
   }
 
-  @Override
   public void serve(Exchange exchange) {
-    exchange.route("GET /v1/watch");
-    if (!exchange.method().equals("GET")) {
-      AllowedMethods.notAllowed(exchange, "GET");
-      return;
-    }
     exchange.refuseBody();
     if (!coordinator.mayServe()) {
       throw new ProblemException(Problems.of(RequestRefusal.DIVERGED));
     }
-    Bytes name = Keys.of(exchange, PREFIX);
+    Bytes name = Keys.of(exchange);
     Query query = exchange.query();
     boolean prefix = query.flag("prefix");
     Selection selection =

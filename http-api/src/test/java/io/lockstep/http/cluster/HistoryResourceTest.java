@@ -18,9 +18,8 @@ class HistoryResourceTest {
       for (int i = 0; i < 10; i++) {
         http.put("/v1/kv/k", "v");
       }
-      assertEquals(400, http.delete(HistoryResource.PATH + "?before_revision=99").status());
-      assertEquals(
-          400, http.delete(HistoryResource.PATH + "?before_time=2099-01-01T00:00Z").status());
+      assertEquals(400, http.delete("/v1/cluster/history?before_revision=99").status());
+      assertEquals(400, http.delete("/v1/cluster/history?before_time=2099-01-01T00:00Z").status());
       assertEquals(1, oldestAfter(http, "before_time=1h"));
       assertEquals(5, oldestAfter(http, "before_revision=5"));
       assertEquals(5, oldestAfter(http, "before_revision=2"));
@@ -29,8 +28,8 @@ class HistoryResourceTest {
   }
 
   private static long oldestAfter(RawHttpClient http, String query) throws IOException {
-    assertEquals(200, http.delete(HistoryResource.PATH + "?" + query).status());
-    assertEquals(200, http.get(LimitsResource.PATH).status()); // waits for the published state
-    return http.get(ClusterResource.PATH).json().get("oldest_revision").asLong();
+    assertEquals(200, http.delete("/v1/cluster/history?" + query).status());
+    assertEquals(200, http.get("/v1/cluster/limits").status()); // waits for the published state
+    return http.get("/v1/cluster").json().get("oldest_revision").asLong();
   }
 }

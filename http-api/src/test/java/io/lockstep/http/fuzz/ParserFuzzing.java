@@ -92,8 +92,8 @@ final class ParserFuzzing {
     if (target == null) {
       return;
     }
-    parse(input, () -> target.bytesFrom(0));
-    parse(input, () -> target.textFrom(0));
+    parse(input, () -> target.bytes(0, target.path().length()));
+    parse(input, () -> target.text(0, target.path().length()));
     parse(input, () -> target.without("a").encoded());
     Query query = parse(input, () -> Query.parse(target.rawQuery()));
     if (query == null) {

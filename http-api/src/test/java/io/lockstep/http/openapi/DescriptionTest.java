@@ -17,30 +17,21 @@ import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.server.HttpOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the OpenAPI document is valid and complete, and that it documents the routes of the
- * service.
+ * Tests that the OpenAPI document is valid and complete, and that the service serves its
+ * operations.
  */
 class DescriptionTest {
-  private static final Path SOURCES = Path.of("src/main/java/io/lockstep/http");
-  private static final Pattern ROUTE =
-      Pattern.compile("\\.route\\(\\s*\"(GET|PUT|POST|DELETE) ([^\"?]*)");
-  private static final Pattern SERVED_PATH =
-      Pattern.compile("\\.(?:exact|prefix)\\(\\s*(?:\"([^\"]+)\"|(\\w+Resource)\\.(\\w+)),");
 
   private static final Description DESCRIPTION = new Description();
   private static HttpTestNode node;
@@ -94,35 +85,6 @@ class DescriptionTest {
     referenced.removeAll(components);
     assertEquals(Set.of(), unused, "components without a reference");
     assertEquals(Set.of(), referenced, "references without a target");
-  }
-
-  @Test
-  void eachRouteIsDocumented() throws Exception {
-    Set<String> missing = new TreeSet<>();
-    List<String> routes = routes();
-    assertTrue(routes.size() > 40, "routes are found: " + routes.size());
-    for (String route : routes) {
-      String method = route.substring(0, route.indexOf(' '));
-      String path = route.substring(route.indexOf(' ') + 1);
-      boolean documented =
-          DESCRIPTION.operations().stream()
-              .anyMatch(
-                  operation ->
-                      operation.method().equals(method)
-                          && (withoutParameterNames(operation.path())
-                                  .equals(withoutParameterNames(path))
-                              || operation.path().startsWith(path + "/{")));
-      if (!documented) {
-        missing.add(route);
-      }
-    }
-    for (String path : paths()) {
-      if (DESCRIPTION.operations().stream()
-          .noneMatch(operation -> operation.path().startsWith(path))) {
-        missing.add(path);
-      }
-    }
-    assertEquals(Set.of(), missing);
   }
 
   @Test
@@ -222,63 +184,5 @@ class DescriptionTest {
       }
     }
     return http.call(operation.method(), target, body);
-  }
-
-  /**
-   * Removes the names of the path parameters, because they differ between the metrics and the
-   * document.
-   */
-  private static String withoutParameterNames(String path) {
-    return path.replaceAll("\\{[^}]*}", "{}");
-  }
-
-  /** Returns the route labels that the resources report in metrics. */
-  private static List<String> routes() throws IOException {
-    List<String> routes = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(SOURCES)) {
-      for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-        if (!file.toString().contains("/etcd/")) {
-          for (MatchResult match : ROUTE.matcher(Files.readString(file)).results().toList()) {
-            routes.add(match.group(1) + " " + match.group(2));
-          }
-        }
-      }
-    }
-    // The metrics use this route until the verb of a request is known. The document has one path
-    // for each verb.
-    routes.remove("POST /v1/once/{name}");
-    return routes;
-  }
-
-  /** Returns the paths that the router serves. */
-  private static Set<String> paths() throws Exception {
-    Set<String> paths = new TreeSet<>();
-    String service = Files.readString(SOURCES.resolve("RouteTable.java"));
-    for (MatchResult match : SERVED_PATH.matcher(service).results().toList()) {
-      if (match.group(1) != null) {
-        paths.add(match.group(1));
-      } else if (!match.group(2).equals("EtcdResource")) {
-        String className = match.group(2);
-        ImportedClass resource = new ImportedClass(service, className);
-        paths.add((String) Class.forName(resource.name()).getField(match.group(3)).get(null));
-      }
-    }
-    assertTrue(paths.size() > 20, "paths are found: " + paths);
-    return paths;
-  }
-
-  /**
-   * Resolves a simple class name using the imports of a source file. A class without an import is
-   * in the package of the service.
-   */
-  private record ImportedClass(String source, String simpleName) {
-    String name() {
-      return Pattern.compile("import (io\\.lockstep\\.[\\w.]+\\." + simpleName + ");")
-          .matcher(source)
-          .results()
-          .findFirst()
-          .map(match -> match.group(1))
-          .orElse("io.lockstep.http." + simpleName);
-    }
   }
 }

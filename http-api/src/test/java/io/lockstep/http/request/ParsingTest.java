@@ -33,7 +33,7 @@ class ParsingTest {
     Target target = Target.of("/v1/kv//a/../b/?x=1?2");
     assertEquals("/v1/kv//a/../b/", target.path());
     assertEquals("x=1?2", target.rawQuery());
-    assertEquals("/a/../b/", target.textFrom("/v1/kv/".length()));
+    assertEquals("/a/../b/", rest(target, "/v1/kv/".length()).text());
     assertNull(Target.of("/a").rawQuery());
     assertEquals("/p", Target.of("http://host:80/p?q").path());
     assertRejected(ProblemCode.BAD_TARGET, () -> Target.of("*"));
@@ -58,23 +58,23 @@ class ParsingTest {
           encoded.append(random.nextBoolean() ? hex : hex.toUpperCase(java.util.Locale.ROOT));
         }
       }
-      byte[] decoded = Target.of(encoded.toString()).bytesFrom(1).toArray();
+      byte[] decoded = rest(Target.of(encoded.toString()), 1).bytes().toArray();
       assertArrayEquals(key, decoded, "seed " + seed + ", " + encoded);
     }
   }
 
   @Test
   void pathIsDecodedOnceAndKeepsPlus() {
-    assertEquals("a%2Fb", Target.of("/a%252Fb").textFrom(1));
-    assertEquals("a+b", Target.of("/a+b").textFrom(1));
+    assertEquals("a%2Fb", rest(Target.of("/a%252Fb"), 1).text());
+    assertEquals("a+b", rest(Target.of("/a+b"), 1).text());
     assertEquals(
-        "\u00e9", Target.of("/\u00c3\u00a9").textFrom(1), "raw bytes of UTF-8 are accepted");
-    assertRejected(ProblemCode.BAD_TARGET, () -> Target.of("/%").textFrom(1));
-    assertRejected(ProblemCode.BAD_TARGET, () -> Target.of("/%f").textFrom(1));
-    assertRejected(ProblemCode.BAD_TARGET, () -> Target.of("/%+1").textFrom(1));
-    assertRejected(ProblemCode.BAD_TARGET, () -> Target.of("/%\uff11\uff11").textFrom(1));
-    assertRejected(ProblemCode.BAD_TARGET, () -> Target.of("/a\u0001").textFrom(1));
-    assertRejected(ProblemCode.BAD_TARGET, () -> Target.of("/%c3%28").textFrom(1));
+        "\u00e9", rest(Target.of("/\u00c3\u00a9"), 1).text(), "raw bytes of UTF-8 are accepted");
+    assertRejected(ProblemCode.BAD_TARGET, () -> rest(Target.of("/%"), 1).text());
+    assertRejected(ProblemCode.BAD_TARGET, () -> rest(Target.of("/%f"), 1).text());
+    assertRejected(ProblemCode.BAD_TARGET, () -> rest(Target.of("/%+1"), 1).text());
+    assertRejected(ProblemCode.BAD_TARGET, () -> rest(Target.of("/%\uff11\uff11"), 1).text());
+    assertRejected(ProblemCode.BAD_TARGET, () -> rest(Target.of("/a\u0001"), 1).text());
+    assertRejected(ProblemCode.BAD_TARGET, () -> rest(Target.of("/%c3%28"), 1).text());
   }
 
   @Test
@@ -305,5 +305,9 @@ class ParsingTest {
         assertEquals(400, e.problem().code().status(), "seed " + seed);
       }
     }
+  }
+
+  private static PathParameter rest(Target target, int from) {
+    return new PathParameter(target, from, target.path().length());
   }
 }

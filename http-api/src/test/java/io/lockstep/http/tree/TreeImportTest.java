@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** {@code /v1/tree/import} and {@code /v1/tree/compare}. */
 class TreeImportTest {
-  private static final String IMPORT = ImportResource.IMPORT;
-  private static final String COMPARE = ImportResource.COMPARE;
+  private static final String IMPORT = "/v1/tree/import";
+  private static final String COMPARE = "/v1/tree/compare";
   private static final String TEAM = "team:lockstep-user";
   private static final String ANNS =
       "'acl':[{'scheme':'digest','id':'%s','rights':['read','write','create','delete','admin']}]"
