@@ -14,6 +14,10 @@
   <name>Lockstep raft-core</name>
   <description>Raft: the protocol, its durable log, its peers and the node that runs it.</description>
 
+  <properties>
+    <tests.classes>concurrent</tests.classes>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vertx</groupId>

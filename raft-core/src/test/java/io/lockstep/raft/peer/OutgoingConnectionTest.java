@@ -14,6 +14,7 @@ import io.lockstep.raft.peer.Hello.Purpose;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.net.ServerSocket;
@@ -24,10 +25,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A connection that closes before it is used, and one whose peer does not read. */
+@OverSockets
 class OutgoingConnectionTest {
   private static final Identity OWN = member(N1, 1, 2);
 
   private final Vertx vertx = Vertx.vertx();
+
+  /** Vert.x closes a client, and its sockets, when the garbage collector finds it unused. */
+  private final NetClient client = vertx.createNetClient();
+
   private final AtomicInteger downs = new AtomicInteger();
 
   @AfterEach
@@ -40,7 +46,7 @@ class OutgoingConnectionTest {
   void closingAnAlreadyClosedSocketEndsTheConnection() throws Exception {
     NetServer server =
         get(vertx.createNetServer().connectHandler(socket -> {}).listen(0, "127.0.0.1"));
-    NetSocket socket = get(vertx.createNetClient().connect(server.actualPort(), "127.0.0.1"));
+    NetSocket socket = get(client.connect(server.actualPort(), "127.0.0.1"));
     Promise<Void> closed = Promise.promise();
     socket.closeHandler(ignored -> closed.complete());
     get(socket.close());
@@ -64,9 +70,7 @@ class OutgoingConnectionTest {
         get(vertx.createNetServer().connectHandler(NetSocket::pause).listen(0, "127.0.0.1"));
     Context loop = vertx.getOrCreateContext();
     Promise<NetSocket> opened = Promise.promise();
-    loop.runOnContext(
-        turn ->
-            vertx.createNetClient().connect(server.actualPort(), "127.0.0.1").onComplete(opened));
+    loop.runOnContext(turn -> client.connect(server.actualPort(), "127.0.0.1").onComplete(opened));
     OutgoingConnection connection = connection(loop, get(opened.future()));
     loop.runOnContext(turn -> connection.begin());
     Bytes payload = Bytes.wrap(new byte[100 << 10]);
@@ -88,11 +92,7 @@ class OutgoingConnectionTest {
       Context loop = vertx.getOrCreateContext();
       Promise<NetSocket> opened = Promise.promise();
       loop.runOnContext(
-          turn ->
-              vertx
-                  .createNetClient()
-                  .connect(server.getLocalPort(), "127.0.0.1")
-                  .onComplete(opened));
+          turn -> client.connect(server.getLocalPort(), "127.0.0.1").onComplete(opened));
       OutgoingConnection connection = connection(loop, get(opened.future()));
       loop.runOnContext(
           turn -> {
