@@ -104,7 +104,7 @@
     <vertx.version>5.2.3</vertx.version>
     <zookeeper.version>3.9.6</zookeeper.version>
 
-    <!-- The group of tests to run. .ci/run sets the others. -->
+    <!-- The group of tests to run, or several with commas. .ci/run sets the others. -->
     <tests.group>verify</tests.group>
     <!-- With same_thread, only classes marked @Execution(CONCURRENT) run beside others. -->
     <tests.classes>same_thread</tests.classes>
@@ -131,8 +131,10 @@
       --sun-misc-unsafe-memory-access=allow
       -Dchronicle.analytics.disable=true
     </jvm.access>
-    <!-- Simulations run for long enough to need the optimizing compiler, but it may spend less on inlining. -->
-    <jvm.speed>-XX:+UseParallelGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:InlineSmallCode=500 -XX:MaxRecursiveInlineLevel=0</jvm.speed>
+    <!-- 1 turns off the optimizing compiler, which costs short tests more time than it saves. -->
+    <jvm.tier>1</jvm.tier>
+    <!-- Where that compiler runs, it may spend less on inlining. -->
+    <jvm.speed>-XX:TieredStopAtLevel=${jvm.tier} -XX:+UseParallelGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:InlineSmallCode=500 -XX:MaxRecursiveInlineLevel=0</jvm.speed>
     <!-- Late-bound hook for JaCoCo: empty unless its profile is on. -->
     <jvm.agent/>
   </properties>
@@ -846,6 +848,18 @@
   </build>
 
   <profiles>
+    <!-- The simulation, the model and the tests under load run for long enough to need both compilers. -->
+    <profile>
+      <id>named-group</id>
+      <activation>
+        <property>
+          <name>tests.group</name>
+        </property>
+      </activation>
+      <properties>
+        <jvm.tier>4</jvm.tier>
+      </properties>
+    </profile>
     <!-- The launcher's build leaves out these modules with -Dspring.skip. Maven then downloads nothing of Spring, not even the example's parent POM. -->
     <profile>
       <id>spring</id>

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The folder in which all test JVMs of a run leave the facts for its {@link RunSummary}. */
 public final class RunRecords {
@@ -38,6 +40,16 @@ public final class RunRecords {
   /** Returns the number of node processes of this group. */
   int nodeProcesses() {
     return read(NODES + group).size();
+  }
+
+  /** Returns the groups, or lists of groups, that have started node processes. */
+  List<String> groupsWithNodes() {
+    String[] files = Objects.requireNonNullElse(folder.toFile().list(), new String[0]);
+    return Stream.of(files)
+        .filter(name -> name.startsWith(NODES))
+        .map(name -> name.substring(NODES.length()))
+        .sorted()
+        .toList();
   }
 
   void add(Skip skip) {

@@ -29,13 +29,11 @@ public final class RunSummary {
 
   /** Returns whether the run has kept the limit. */
   static boolean print(Path folder, PrintStream out) {
-    for (Group group : Group.values()) {
-      int nodes = new RunRecords(folder, group.toString()).nodeProcesses();
-      if (nodes > 0) {
-        out.printf("The group %s started %d node processes.%n", group, nodes);
-      }
-    }
     RunRecords verify = new RunRecords(folder, Group.VERIFY.toString());
+    for (String group : verify.groupsWithNodes()) {
+      int nodes = new RunRecords(folder, group).nodeProcesses();
+      out.printf("The group %s started %d node processes.%n", group, nodes);
+    }
     printSkips(verify.skips(), out);
     verify.failures().stream()
         .limit(FAILURES_MAX)

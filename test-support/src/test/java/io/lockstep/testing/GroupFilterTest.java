@@ -50,6 +50,13 @@ class GroupFilterTest {
   }
 
   @Test
+  void listSelectsTheTestsOfEachGroup() {
+    assertEquals(
+        List.of("marked", "repeated", "unmarked"),
+        selected(Map.of("tests.group", "verify,client-faults")));
+  }
+
+  @Test
   void selectionByNameIgnoresTheGroup() {
     assertEquals(ALL, selected(Map.of()));
     assertEquals(ALL, selected(Map.of("tests.group", "verify", "test", "Marked")));

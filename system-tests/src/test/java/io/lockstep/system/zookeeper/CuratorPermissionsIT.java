@@ -8,6 +8,8 @@ import io.lockstep.conformance.Await;
 import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Curator works with a role for its own subtree, in a cluster where anonymous has no rights. */
+@InGroup(Group.SERVER)
 class CuratorPermissionsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

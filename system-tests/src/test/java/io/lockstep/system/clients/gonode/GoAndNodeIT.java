@@ -11,6 +11,8 @@ import io.lockstep.client.LockstepException;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.Program;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -24,8 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the own tests and the examples of both clients, and installs them as a user would. */
 @ExtendWith(LockstepExtension.class)
@@ -43,9 +43,18 @@ class GoAndNodeIT {
         new String[] {"LOCKSTEP_ENDPOINTS=" + url, "LOCKSTEP_TEST_ENDPOINT=" + url, "PORT=0"};
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void goTestsPassUnderTheRaceDetector(Go go) throws Exception {
+  @InGroup(Group.CLIENTS)
+  @Test
+  void goTestsPassOnTheNewestVersion() throws Exception {
+    runUnderTheRaceDetector(Go.NEWEST);
+  }
+
+  @Test
+  void goTestsPassOnTheOldestVersion() throws Exception {
+    runUnderTheRaceDetector(Go.OLDEST);
+  }
+
+  private void runUnderTheRaceDetector(Go go) throws Exception {
     String output =
         go.shell(folder)
             .with(variables)
@@ -54,9 +63,18 @@ class GoAndNodeIT {
     assertFalse(output.contains("--- SKIP"), output);
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void nodeTestsPass(NodeJs node) throws Exception {
+  @InGroup(Group.CLIENTS)
+  @Test
+  void nodeTestsPassOnTheNewestVersion() throws Exception {
+    runTests(NodeJs.NEWEST);
+  }
+
+  @Test
+  void nodeTestsPassOnTheOldestVersion() throws Exception {
+    runTests(NodeJs.OLDEST);
+  }
+
+  private void runTests(NodeJs node) throws Exception {
     String runner = String.join(" ", node.command("--test", "--test-reporter=tap"));
     String output =
         node.shell(folder)
