@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
       CompareCommand.class,
       RemoteCommand.class,
       RegionsCommand.class,
+      FleetCommand.class,
       GrpcCommand.class,
       LibrariesCommand.class,
       ExpiryCommand.class,

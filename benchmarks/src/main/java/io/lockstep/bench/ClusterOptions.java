@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 /** The options and the output of the commands that start clusters. */
 final class ClusterOptions {
   /** The launcher sets the property. */
-  private static final Path OWN_CHECKOUT = Path.of(System.getProperty("lockstep.home", ""));
+  static final Path OWN_CHECKOUT = Path.of(System.getProperty("lockstep.home", ""));
 
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec spec;
@@ -143,7 +143,7 @@ final class ClusterOptions {
         this::print);
   }
 
-  private boolean canStart(Cluster cluster) {
+  boolean canStart(Cluster cluster) {
     try {
       String version = cluster.version();
       print(cluster.product() + ": " + version);

@@ -29,6 +29,7 @@ class BenchCommandTest {
             "compare",
             "remote",
             "regions",
+            "fleet",
             "grpc",
             "libraries",
             "expiry",

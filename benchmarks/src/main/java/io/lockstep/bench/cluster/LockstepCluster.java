@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Nodes of Lockstep, started by its launcher. */
 public final class LockstepCluster implements Cluster {
+  /** The clients' folder among the certificates. */
+  public static final String USER = "bench";
+
   private static final int PEER_PORT_OFFSET = 10;
   private static final String PRODUCT = "Lockstep";
-  private static final String USER = "bench";
 
   private final String product;
   private final String launcher;

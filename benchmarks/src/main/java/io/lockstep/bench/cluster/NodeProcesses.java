@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /** The processes of a cluster, with their data below one directory. */
 public final class NodeProcesses implements AutoCloseable {
@@ -21,20 +23,29 @@ public final class NodeProcesses implements AutoCloseable {
   private static final int STOP_SECONDS = 60;
 
   private final Cluster cluster;
+  private final Launcher launcher;
   private final Path directory;
   private final Map<Integer, Process> processes = new TreeMap<>();
 
-  public NodeProcesses(Cluster cluster, Path directory) {
+  private long endedMicros;
+
+  /** Gives the command that starts a node, as {@link Cluster#command} does. */
+  public interface Launcher {
+    List<String> command(int node, Path directory) throws IOException;
+  }
+
+  NodeProcesses(Cluster cluster, Launcher launcher, Path directory) {
+    this.launcher = launcher;
     this.cluster = cluster;
     this.directory = directory;
   }
 
   /** Starts a node, with the data that it has. */
-  void start(int node) throws IOException {
+  public void start(int node) throws IOException {
     Path data = Files.createDirectories(data(node));
     processes.put(
         node,
-        new ProcessBuilder(cluster.command(node, data))
+        new ProcessBuilder(launcher.command(node, data))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log(node).toFile()))
             .start());
@@ -42,9 +53,7 @@ public final class NodeProcesses implements AutoCloseable {
 
   /** Stops a node with SIGTERM, and waits until it has ended. */
   public void stop(int node) {
-    process(node).destroy();
-    awaitEnd(process(node));
-    processes.remove(node);
+    end(node, Process::destroy);
   }
 
   private Process process(int node) {
@@ -61,7 +70,7 @@ public final class NodeProcesses implements AutoCloseable {
   }
 
   /** Throws if a node has ended. The message contains the end of its log. */
-  void requireRunning() throws IOException {
+  public void requireRunning() throws IOException {
     for (int node : processes.keySet()) {
       if (!process(node).isAlive()) {
         List<String> lines = Files.readAllLines(log(node));
@@ -79,28 +88,42 @@ public final class NodeProcesses implements AutoCloseable {
     process(node).destroyForcibly();
   }
 
-  /** The processor time of all running nodes. */
+  /** Kills a node, and waits until it has ended. The other methods then no longer expect it. */
+  public void crash(int node) {
+    end(node, Process::destroyForcibly);
+  }
+
+  private void end(int node, Consumer<Process> signal) {
+    Process process = process(node);
+    endedMicros += cpuMicros(process);
+    signal.accept(process);
+    awaitEnd(process);
+    processes.remove(node);
+  }
+
+  /** The processor time of all nodes. A node that was stopped counts up to its signal. */
   public long cpuMicros() {
-    long ticks = 0;
-    for (Process process : processes.values()) {
-      // The name in parentheses may contain spaces. Fields 14 and 15 are the user and system time.
-      String stat = read(process, "stat");
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-      ticks += Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
-    }
-    return ticks * MICROS_PER_TICK;
+    return endedMicros + processes.values().stream().mapToLong(NodeProcesses::cpuMicros).sum();
+  }
+
+  private static long cpuMicros(Process process) {
+    // The name in parentheses may contain spaces. Fields 14 and 15 are the user and system time.
+    String stat = read(process, "stat");
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
   }
 
   /** The greatest memory of a node, in MiB. */
   public long memoryMebibytes() {
-    long most = 0;
-    for (Process process : processes.values()) {
-      Matcher resident = RESIDENT.matcher(read(process, "status"));
-      if (resident.find()) {
-        most = Math.max(most, Long.parseLong(resident.group(1)) / 1_024);
-      }
-    }
-    return most;
+    return memoryKibibytes().max().orElse(0) / 1_024;
+  }
+
+  /** The resident memory of each node. */
+  public LongStream memoryKibibytes() {
+    return processes.values().stream()
+        .map(process -> RESIDENT.matcher(read(process, "status")))
+        .filter(Matcher::find)
+        .mapToLong(resident -> Long.parseLong(resident.group(1)));
   }
 
   /** The size of the objects that the first node keeps, in MiB. The node must be a JVM. */

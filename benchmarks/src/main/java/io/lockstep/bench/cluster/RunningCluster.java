@@ -45,15 +45,21 @@ public final class RunningCluster implements AutoCloseable {
   private final Context loop = vertx.getOrCreateContext();
   private final Path directory;
 
-  private RunningCluster(Cluster cluster, Path directory) {
+  private RunningCluster(Cluster cluster, NodeProcesses.Launcher launcher, Path directory) {
     this.cluster = cluster;
     this.directory = directory;
-    this.nodes = new NodeProcesses(cluster, directory);
+    this.nodes = new NodeProcesses(cluster, launcher, directory);
   }
 
   /** Creates a new folder below {@code data} for the nodes. {@link #restart} starts them. */
   public static RunningCluster create(Cluster cluster, Path data) throws IOException {
-    return new RunningCluster(cluster, Files.createTempDirectory(data, "bench"));
+    return create(cluster, cluster::command, data);
+  }
+
+  /** As {@link #create(Cluster, Path)}, with other commands for the nodes. */
+  public static RunningCluster create(Cluster cluster, NodeProcesses.Launcher launcher, Path data)
+      throws IOException {
+    return new RunningCluster(cluster, launcher, Files.createTempDirectory(data, "bench"));
   }
 
   /** Starts the nodes in a new folder below {@code data}, and waits until they are ready. */

@@ -1,0 +1,64 @@
+// Fleet runs the clients of `lockstep-bench fleet`. They share nothing but this process.
+// For each line of its input it prints the present holders, and how often a holder had to stop.
+// It ends with its input.
+package main
+
+import (
+	"bufio"
+	"flag"
+	"fmt"
+	"log"
+	"os"
+	"runtime/debug"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+const ttl = 15 * time.Second
+
+type fleet struct {
+	addresses      []string
+	certificates   string
+	holders, stops atomic.Int64
+}
+
+// hold counts a holder until stop is closed.
+func (f *fleet) hold(stop <-chan struct{}) {
+	f.holders.Add(1)
+	<-stop
+	f.holders.Add(-1)
+	f.stops.Add(1)
+}
+
+func main() {
+	kind := flag.String("kind", "", "go, grpc or zookeeper")
+	count := flag.Int("clients", 1, "the number of clients")
+	addresses := flag.String("addresses", "", "HOST:PORT of each node, with commas")
+	certificates := flag.String("certs", "", "the folder of `lockstep certs user`")
+	flag.Parse()
+	// Collections would pause all clients together, which separate machines do not do.
+	debug.SetGCPercent(400)
+	f := &fleet{addresses: strings.Split(*addresses, ","), certificates: *certificates}
+	run := map[string]func(int){
+		"go":        f.runLibrary,
+		"grpc":      func(number int) { f.runSimple(number, &etcdLease{}) },
+		"zookeeper": func(number int) { f.runSimple(number, &zooKeeperSession{}) },
+	}[*kind]
+	if run == nil || *addresses == "" {
+		log.Fatal("give -addresses, and -kind with go, grpc or zookeeper")
+	}
+	for number := range *count {
+		time.AfterFunc(ttl*time.Duration(number)/time.Duration(*count), func() { run(number) })
+	}
+	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
+		fmt.Println(f.holders.Load(), f.stops.Load())
+	}
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
+}

@@ -1,0 +1,112 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/binary"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"net"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+const (
+	renewalPeriod  = ttl / 3
+	doubtAfter     = ttl * 3 / 4 // as in Lockstep's clients
+	connectTimeout = 5 * time.Second
+	requestTimeout = 3 * time.Second
+	retryPauseMax  = 500 * time.Millisecond
+)
+
+var errExpired = errors.New("the lease has ended")
+
+// A protocol keeps one lease or session alive, over one connection at a time.
+type protocol interface {
+	// names returns the protocols for ALPN.
+	names() []string
+	// begin continues the lease on a new connection, or creates one. It ends its own work when ctx ends.
+	begin(ctx context.Context, connection net.Conn) error
+	// request sends a renewal, and answer waits for the response.
+	request() error
+	answer() error
+}
+
+// A simpleClient stands for the clients of etcd and ZooKeeper. Like them, it begins at any node,
+// reconnects as soon as its connection ends, and does not resume TLS sessions.
+type simpleClient struct {
+	fleet    *fleet
+	protocol protocol
+	doubt    *time.Timer // stops the holder
+}
+
+func (f *fleet) runSimple(number int, p protocol) {
+	file := func(name string) string { return filepath.Join(f.certificates, name) }
+	config := &tls.Config{
+		Certificates: []tls.Certificate{must(tls.LoadX509KeyPair(file("tls.crt"), file("tls.key")))},
+		RootCAs:      x509.NewCertPool(),
+		NextProtos:   p.names(),
+	}
+	config.RootCAs.AppendCertsFromPEM(must(os.ReadFile(file("ca.crt"))))
+	c := &simpleClient{fleet: f, protocol: p}
+	for node := number; ; node++ {
+		connection, err := tls.DialWithDialer(&net.Dialer{Timeout: connectTimeout}, "tcp", f.addresses[node%len(f.addresses)], config)
+		if err == nil && errors.Is(c.renewOn(connection), errExpired) && c.doubt != nil {
+			if c.doubt.Stop() {
+				c.doubt.Reset(0)
+			}
+			c.doubt = nil
+		}
+		time.Sleep(rand.N(retryPauseMax))
+	}
+}
+
+// renewOn renews until the connection or the lease ends.
+func (c *simpleClient) renewOn(connection net.Conn) error {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	context.AfterFunc(ctx, func() { connection.Close() })
+	timeout := time.AfterFunc(requestTimeout, cancel)
+	defer timeout.Stop()
+	if err := c.protocol.begin(ctx, connection); err != nil {
+		return err
+	}
+	// The read below also notices the end of the connection between two renewals.
+	for due := time.Now(); ; due = due.Add(renewalPeriod) {
+		timeout.Reset(time.Until(due) + requestTimeout)
+		sent := make(chan error, 1)
+		next := time.AfterFunc(time.Until(due), func() { sent <- c.protocol.request() })
+		err := c.protocol.answer()
+		if !next.Stop() {
+			err = errors.Join(err, <-sent)
+		}
+		if err != nil {
+			return err
+		}
+		c.holdUntil(due.Add(doubtAfter))
+	}
+}
+
+func (c *simpleClient) holdUntil(doubt time.Time) {
+	if c.doubt != nil && c.doubt.Stop() {
+		c.doubt.Reset(time.Until(doubt))
+		return
+	}
+	stop := make(chan struct{})
+	c.doubt = time.AfterFunc(time.Until(doubt), func() { close(stop) })
+	go c.fleet.hold(stop)
+}
+
+// readFrame reads a length of four bytes, and that many bytes.
+func readFrame(stream io.Reader) ([]byte, error) {
+	var length uint32
+	if err := binary.Read(stream, binary.BigEndian, &length); err != nil {
+		return nil, err
+	}
+	frame := make([]byte, length)
+	_, err := io.ReadFull(stream, frame)
+	return frame, err
+}

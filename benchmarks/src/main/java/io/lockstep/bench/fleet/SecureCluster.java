@@ -1,0 +1,83 @@
+package io.lockstep.bench.fleet;
+
+import io.lockstep.bench.cluster.Cluster;
+import io.lockstep.bench.cluster.EtcdCluster;
+import io.lockstep.bench.cluster.LockstepCluster;
+import io.lockstep.bench.cluster.NodeProcesses;
+import io.lockstep.bench.cluster.ZookeeperCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A cluster with ports that demand client certificates. All products use the certificates of {@link
+ * LockstepCluster#withTls}. etcd and ZooKeeper keep their plain ports for the benchmark's probes.
+ */
+public record SecureCluster(Cluster cluster, List<Integer> ports, NodeProcesses.Launcher launcher) {
+  /** {@code cluster} must have TLS. */
+  public static SecureCluster of(LockstepCluster cluster, FleetClients.Kind kind) {
+    if (kind != FleetClients.Kind.ZOOKEEPER) {
+      return new SecureCluster(cluster, cluster.clientPorts(), cluster::command);
+    }
+    List<Integer> ports = freePorts(cluster);
+    return new SecureCluster(
+        cluster,
+        ports,
+        (node, data) ->
+            concat(cluster.command(node, data), "--zookeeper=127.0.0.1:" + ports.get(node)));
+  }
+
+  public static SecureCluster of(EtcdCluster cluster, Path certificates) {
+    List<Integer> ports = freePorts(cluster);
+    return new SecureCluster(
+        cluster,
+        ports,
+        (node, data) -> {
+          Path files = certificates.resolve(LockstepCluster.id(node));
+          return concat(
+              cluster.command(node, data),
+              "--listen-client-urls=http://127.0.0.1:%s,https://127.0.0.1:%s"
+                  .formatted(cluster.clientPort(node), ports.get(node)),
+              "--client-cert-auth",
+              "--trusted-ca-file=" + files.resolve("ca.crt"),
+              "--cert-file=" + files.resolve("tls.crt"),
+              "--key-file=" + files.resolve("tls.key"));
+        });
+  }
+
+  public static SecureCluster of(ZookeeperCluster cluster, Path certificates) {
+    List<Integer> ports = freePorts(cluster);
+    return new SecureCluster(
+        cluster,
+        ports,
+        (node, data) -> {
+          Path files = certificates.resolve(LockstepCluster.id(node));
+          String keyAndCertificate =
+              Files.readString(files.resolve("tls.key"))
+                  + Files.readString(files.resolve("tls.crt"));
+          List<String> settings =
+              List.of(
+                  "secureClientPort=" + ports.get(node),
+                  "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                  "ssl.keyStore.location="
+                      + Files.writeString(data.resolve("key.pem"), keyAndCertificate),
+                  "ssl.trustStore.location=" + files.resolve("ca.crt"),
+                  "ssl.trustStore.type=PEM",
+                  "ssl.hostnameVerification=false");
+          List<String> command = cluster.command(node, data);
+          Files.write(Path.of(command.getLast()), settings, StandardOpenOption.APPEND);
+          return command;
+        });
+  }
+
+  /** Each product has ten ports for clients, and three nodes use the first three. */
+  private static List<Integer> freePorts(Cluster cluster) {
+    return cluster.clientPorts().stream().map(port -> port + 5).toList();
+  }
+
+  private static List<String> concat(List<String> command, String... more) {
+    return Stream.concat(command.stream(), Stream.of(more)).toList();
+  }
+}
