@@ -3,12 +3,14 @@
 Each line is a fact that a user's program can depend on, so a compatible change only adds lines.
 """
 
+import ast
 import dataclasses
 import inspect
 import re
 import typing
 from collections.abc import Callable, Iterator
 from inspect import Parameter
+from pathlib import Path
 
 import lockstep
 import lockstep.aio
@@ -37,7 +39,8 @@ def describe_class(name: str, cls: type) -> Iterator[str]:
         if base.__name__ in lockstep.__all__ or base.__module__ in ("builtins", "enum"):
             yield f"{name}: is a {base.__name__}"
     # Only the client calls the constructors of the other classes.
-    if dataclasses.is_dataclass(cls) or issubclass(cls, Exception):
+    is_for_tests = cls.__module__.startswith("lockstep.testing")
+    if dataclasses.is_dataclass(cls) or issubclass(cls, Exception) or is_for_tests:
         yield from describe_function(name, cls.__init__)
     for member in member_names(cls):
         if member in PROTOCOLS:
@@ -70,6 +73,15 @@ def describe_function(name: str, function: Callable[..., object]) -> Iterator[st
         yield f"{name}({parameter.name}): {parameter.kind.description}{place}{default}"
 
 
+def describe_fixtures() -> Iterator[str]:
+    """Reads the source of the plugin, because this interpreter may lack pytest."""
+    plugin = Path(lockstep.__file__).parent.with_name("lockstep_pytest.py")
+    for function in ast.parse(plugin.read_text()).body:
+        for decorator in getattr(function, "decorator_list", []):
+            if ast.unparse(decorator).startswith("pytest.fixture"):
+                yield f"{plugin.stem}.{function.name}: {ast.unparse(decorator)}"
+
+
 if __name__ == "__main__":
     lines = {
         line
@@ -81,4 +93,5 @@ if __name__ == "__main__":
         for name in package.__all__
         for line in describe(prefix + name, getattr(package, name))
     }
+    lines.update(describe_fixtures())
     print("\n".join(sorted(lines)))

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,19 @@ class ReleasedApiTest {
     return property.has("defaultValue") ? line + " = " + property.get("defaultValue") : line;
   }
 
+  /** Reads the source, because only a context with a running node has these properties. */
+  @Test
+  void springTestSupportKeepsItsReleasedProperties() throws IOException {
+    Path source = Path.of("../clients/junit/src/main/java/io/lockstep/junit/SpringNode.java");
+    assertKeepsReleasedLines(
+        "spring-test-properties",
+        Pattern.compile("\"(lockstep[.-][a-z.-]+)\"")
+            .matcher(Files.readString(source))
+            .results()
+            .map(literal -> literal.group(1))
+            .collect(Collectors.toCollection(TreeSet::new)));
+  }
+
   @Test
   void pythonClientKeepsItsReleasedNames() throws Exception {
     ProcessBuilder builder =
@@ -125,8 +139,7 @@ class ReleasedApiTest {
   }
 
   /** Also writes the current list, which the next release copies. */
-  private static void assertKeepsReleasedLines(String list, SortedSet<String> current)
-      throws IOException {
+  static void assertKeepsReleasedLines(String list, SortedSet<String> current) throws IOException {
     Path written = Files.write(Files.createDirectories(CURRENT).resolve(list + ".txt"), current);
     List<String> missing = new ArrayList<>(Files.readAllLines(RELEASED.resolve(list + ".txt")));
     assertFalse(missing.isEmpty(), "the released list is empty");

@@ -25,6 +25,11 @@ public enum Go {
     return program.toString();
   }
 
+  /** Returns the output of a script that has this release on its PATH, and must succeed. */
+  public String run(Path folder, String script) throws IOException, InterruptedException {
+    return shell(folder).run(script);
+  }
+
   Shell shell(Path folder) {
     Path bin = Path.of("/opt/lockstep-tests/go-" + version, "bin");
     Program.assumeInstalled(bin.resolve("go"));
