@@ -210,6 +210,31 @@ class HelmInstallationIT {
     awaitAdvertised("lockstep-n1-0.lockstep-peers");
   }
 
+  /** From 0.6.0 on, a job of the chart creates the certificates. */
+  @Test
+  void releasedChartUpgradesWithTheCertificatesThatItCreated() throws Exception {
+    useNamespace("created");
+    run("helm install lockstep \"$FIXTURES/lockstep-chart-0.6.0.tgz\"; " + AWAIT_READY);
+    run(block("mkdir -m 700") + "lockstep kv put color blue");
+    String cluster = awaitVoters(3);
+    String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
+    String before = run(lasting);
+    String oldPods = run(PODS);
+
+    run(UPGRADE + " --reuse-values");
+    run(UPGRADE + " --reset-values");
+    awaitControllers();
+    assertEquals(oldPods, run(PODS));
+
+    run(UPGRADE + " --set restartAfterUpgrade=true");
+    awaitControllers();
+    assertNotEquals(oldPods, run(PODS));
+    assertEquals("1 1 1", get("statefulsets", "{.items[*].status.updatedReplicas}"));
+    assertEquals(before, run(lasting));
+    assertEquals(cluster, awaitVoters(3));
+    assertEquals("blue", colorAt("n2"));
+  }
+
   /** Returns the output of the script. */
   private static String restartAfterAllMembersCrash() throws Exception {
     List.of("n1", "n2", "n3").forEach(member -> pods.kill("lockstep-" + member + "-0"));
