@@ -182,7 +182,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- The released programs implement an interface that Vert.x has changed since. -->
+          <!-- The releases before 0.6.0 implement an interface that Vert.x has changed since. -->
           <execution>
             <id>released-libraries</id>
             <phase>process-test-resources</phase>

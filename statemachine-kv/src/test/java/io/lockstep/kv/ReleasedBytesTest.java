@@ -34,7 +34,8 @@ class ReleasedBytesTest {
         "second-requests.txt",
         "third-requests.txt",
         "fourth-requests.txt",
-        "fifth-requests.txt"
+        "fifth-requests.txt",
+        "sixth-requests.txt"
       })
   void requestsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> RequestCodec.encode(RequestCodec.decode(bytes)));
@@ -47,7 +48,8 @@ class ReleasedBytesTest {
         "second-results.txt",
         "third-results.txt",
         "fourth-results.txt",
-        "fifth-results.txt"
+        "fifth-results.txt",
+        "sixth-results.txt"
       })
   void resultsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> ResultCodec.encode(ResultCodec.decode(bytes)));

@@ -1,6 +1,7 @@
 package io.lockstep.system.upgrade;
 
 import io.lockstep.kv.KvStateMachine;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.ResultCodec;
 import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.snapshot.KvSnapshot;
@@ -21,6 +22,11 @@ final class KvReplica implements Replica {
     Entry entry =
         new Entry(index, term, clusterTimeMillis, EntryKind.valueOf(kind), Bytes.wrap(payload));
     return ResultCodec.encode(machine.apply(entry)).toArray();
+  }
+
+  KvView view() {
+    machine.publish();
+    return machine.view();
   }
 
   ShardTable shards() {

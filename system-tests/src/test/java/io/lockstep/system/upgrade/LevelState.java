@@ -35,6 +35,9 @@ abstract class LevelState {
     if (release.level >= Level.FIFTH) {
       states.add(new FifthLevelState(administrator, team));
     }
+    if (release.level >= Level.SIXTH) {
+      states.add(new SixthLevelState(administrator, team));
+    }
     return states;
   }
 

@@ -16,6 +16,7 @@ import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 
 /**
@@ -49,6 +50,9 @@ final class MixedCluster implements AutoCloseable {
       node.argument("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES));
       if (release.level >= Level.FIFTH) {
         TeamTree.serveOn(node);
+      }
+      if (release.level >= Level.SIXTH) {
+        SixthLevelState.serveOn(node);
       }
       node.release(release).start();
     }
@@ -86,9 +90,19 @@ final class MixedCluster implements AutoCloseable {
   /** Like {@link #replace}, but the member then needs a snapshot from the leader. */
   void replaceWithSnapshot(TestNodeProcess node, boolean byRelease) throws Exception {
     stop(node);
-    BulkWrites.write(local.except(node), WRITES_MISSED, 50, 100);
+    List<TestNodeProcess> others = local.except(node);
+    long missed = Figures.of(others.getFirst(), "lockstep_raft_last_index") + SNAPSHOT_ENTRIES;
+    BulkWrites.write(others, WRITES_MISSED, 50, 100);
+    // A state above 4 MiB has its next snapshot only after up to 20 times as many entries.
+    for (int round = 0; round < 100 && anyLogHas(others, missed); round++) {
+      BulkWrites.write(others, SNAPSHOT_ENTRIES, 50, 100);
+    }
     start(node, byRelease);
     assertEquals(1, Figures.of(node, "lockstep_snapshot_installed_total"), local::logs);
+  }
+
+  private static boolean anyLogHas(List<TestNodeProcess> nodes, long index) {
+    return nodes.stream().anyMatch(node -> Figures.of(node, "lockstep_raft_first_index") <= index);
   }
 
   private static void stop(TestNodeProcess node) throws Exception {

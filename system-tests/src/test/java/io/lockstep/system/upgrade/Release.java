@@ -32,11 +32,13 @@ public enum Release implements Launcher.Version {
   SECOND(Level.SECOND),
   THIRD(Level.THIRD),
   FOURTH(Level.FOURTH),
-  FIFTH(Level.FIFTH);
+  FIFTH(Level.FIFTH),
+  SIXTH(Level.SIXTH);
 
   /** Matches the file names of the jars of which a release has its own. */
   private static final Pattern MODULE =
-      Pattern.compile("(raft-core|statemachine-kv|http-api|etcd-api|zookeeper-api|ops|vertx)-.*");
+      Pattern.compile(
+          "(lockstep-parsers|raft-core|statemachine-kv|http-api|etcd-api|zookeeper-api|ops)-.*");
 
   /** Options for Chronicle Queue, and for a short run. */
   private static final List<String> JVM_OPTIONS =
@@ -88,8 +90,8 @@ public enum Release implements Launcher.Version {
   }
 
   /**
-   * A command of the release, not started yet. It uses its own Vert.x, the other libraries of this
-   * version, and no class cache.
+   * A command of the release, not started yet. It uses the libraries of this version, except for an
+   * older Vert.x before the sixth release, and no class cache.
    */
   @Override
   public ProcessBuilder command(List<String> arguments) throws IOException {
@@ -102,11 +104,16 @@ public enum Release implements Launcher.Version {
   }
 
   private String classPath() throws IOException {
+    boolean olderVertx = level < Level.SIXTH;
     try (Stream<Path> libraries = Files.list(Path.of("..", "ops", "target", "lockstep", "lib"))) {
+      Path own = Path.of(jar().toURI());
       return Stream.concat(
-              Stream.of(Path.of(jar().toURI()), Path.of("target", "released-libraries", "*")),
+              olderVertx
+                  ? Stream.of(own, Path.of("target", "released-libraries", "*"))
+                  : Stream.of(own),
               libraries
                   .filter(jar -> !MODULE.matcher(jar.getFileName().toString()).matches())
+                  .filter(jar -> !(olderVertx && jar.getFileName().toString().startsWith("vertx-")))
                   .sorted())
           .map(jar -> jar.toAbsolutePath().toString())
           .collect(Collectors.joining(File.pathSeparator));

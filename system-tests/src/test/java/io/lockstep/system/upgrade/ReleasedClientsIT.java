@@ -8,6 +8,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.kv.command.Level;
+import io.lockstep.system.clients.gonode.Go;
+import io.lockstep.system.clients.gonode.NodeJs;
 import io.lockstep.system.clients.python.Python;
 import io.lockstep.system.clients.shards.WorkerGroup;
 import io.lockstep.system.clients.shards.WorkerProcess;
@@ -65,7 +68,14 @@ class ReleasedClientsIT {
         Arguments.of(Release.FOURTH, Release.FOURTH),
         Arguments.of(Release.FOURTH, null),
         Arguments.of(Release.FIFTH, Release.FIFTH),
-        Arguments.of(Release.FIFTH, null));
+        Arguments.of(Release.FIFTH, null),
+        Arguments.of(Release.SIXTH, Release.SIXTH),
+        Arguments.of(Release.SIXTH, null));
+  }
+
+  /** The releases from the sixth on have these clients. */
+  static List<Arguments> pairsForGoAndNode() {
+    return pairs().stream().filter(pair -> ((Release) pair.get()[0]).level >= Level.SIXTH).toList();
   }
 
   @ParameterizedTest
@@ -171,6 +181,34 @@ class ReleasedClientsIT {
             "LOCKSTEP_CACHE=" + cache,
             "bash",
             script.toString()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("pairsForGoAndNode")
+  void goProgramWorks(Release release, @Nullable Release client) throws Exception {
+    Path module = (client == null ? HOME.resolve("clients") : unpack(client)).resolve("go");
+    Files.writeString(folder.resolve("program.go"), release.read("program.go"));
+    String script =
+        """
+        module=$(go -C '%1$s' list -m)
+        sed -i -E "s|\\"[^\\"]+/clients/go\\"|\\"$module\\"|" program.go
+        go mod init program
+        go mod edit -require "$module@v0.0.0" -replace "$module="'%1$s'
+        go build program.go
+        """;
+    // The script sets the import path, because the module has the name of its repository.
+    Go.NEWEST.run(folder, script.formatted(module.normalize()));
+    run(List.of(folder.resolve("program").toString()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("pairsForGoAndNode")
+  void nodeProgramWorks(Release release, @Nullable Release client) throws Exception {
+    Files.createSymbolicLink(
+        Files.createDirectory(folder.resolve("node_modules")).resolve("lockstep-client"),
+        client == null ? NodeJs.CLIENT : unpack(client).resolve("node"));
+    Path program = Files.writeString(folder.resolve("program.mjs"), release.read("program.mjs"));
+    run(NodeJs.OLDEST.command(program.toString()));
   }
 
   @Test

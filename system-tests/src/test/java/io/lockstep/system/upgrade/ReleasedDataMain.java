@@ -24,7 +24,7 @@ public final class ReleasedDataMain {
   static final String ZONE = "zone-a";
 
   /** The release whose state this program writes. */
-  private static final Release RELEASE = Release.FIFTH;
+  private static final Release RELEASE = Release.SIXTH;
 
   /** The history begins after this revision, as after a move from etcd. */
   private static final long FIRST_REVISION = 1_000;
@@ -195,7 +195,7 @@ public final class ReleasedDataMain {
       int clientPort = Ports.free();
       TestNodeProcess node = new TestNodeProcess("n1", clientPort, Ports.free(), data.getParent());
       this.process =
-          TeamTree.serveOn(node)
+          SixthLevelState.serveOn(TeamTree.serveOn(node))
               .alone()
               .release(
                   arguments ->

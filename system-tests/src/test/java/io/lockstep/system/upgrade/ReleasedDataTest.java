@@ -97,6 +97,12 @@ class ReleasedDataTest {
     assertWorksAfterTheLevelIsRaised(Release.FIFTH, name);
   }
 
+  @ParameterizedTest
+  @FieldSource("DATA")
+  void dataOfTheSixthReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
+    assertWorksAfterTheLevelIsRaised(Release.SIXTH, name);
+  }
+
   private void assertWorksAfterTheLevelIsRaised(Release release, String name) throws Exception {
     NodeConfig config = unpack(release, name);
     String recorded = withUnbalancedEmptyGroups(release.read(name + ".txt"));

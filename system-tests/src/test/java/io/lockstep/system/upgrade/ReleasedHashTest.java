@@ -27,7 +27,8 @@ class ReleasedHashTest {
     "SECOND, -7143383324527502560",
     "THIRD, -217185156092624379",
     "FOURTH, 2097451246095827020",
-    "FIFTH, 2485696873755274999"
+    "FIFTH, 2485696873755274999",
+    "SIXTH, -1302943915533941884"
   })
   void backupHasTheSameHashInItsReleaseAndInThisVersion(Release release, long hash)
       throws IOException {

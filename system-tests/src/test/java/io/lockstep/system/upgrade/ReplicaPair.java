@@ -3,6 +3,7 @@ package io.lockstep.system.upgrade;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Level;
@@ -59,6 +60,11 @@ final class ReplicaPair {
     hasShards = profile.shards();
     members = new MemberGenerator(new SplittableRandom(seed));
     name = "seed " + seed + " of " + profile;
+  }
+
+  /** The state of the replica of this version. */
+  KvView view() {
+    return present.view();
   }
 
   void raise(int level) throws IOException {

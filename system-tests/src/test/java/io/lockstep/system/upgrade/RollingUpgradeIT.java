@@ -102,6 +102,12 @@ class RollingUpgradeIT {
     upgradeWithTheStateOfTheLevel(Release.FIFTH, directory);
   }
 
+  @Test
+  void membersOfTheSixthReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
+      throws Exception {
+    upgradeWithTheStateOfTheLevel(Release.SIXTH, directory);
+  }
+
   private static void upgradeWithTheStateOfTheLevel(Release release, Path directory)
       throws Exception {
     try (MixedCluster cluster = MixedCluster.of(release, directory)) {
