@@ -188,6 +188,7 @@ class ReleasedClientsIT {
   void goProgramWorks(Release release, @Nullable Release client) throws Exception {
     Path module = (client == null ? HOME.resolve("clients") : unpack(client)).resolve("go");
     Files.writeString(folder.resolve("program.go"), release.read("program.go"));
+    // The script sets the import path, because the module has the name of its repository.
     String script =
         """
         module=$(go -C '%1$s' list -m)
@@ -195,9 +196,9 @@ class ReleasedClientsIT {
         go mod init program
         go mod edit -require "$module@v0.0.0" -replace "$module="'%1$s'
         go build program.go
-        """;
-    // The script sets the import path, because the module has the name of its repository.
-    Go.NEWEST.run(folder, script.formatted(module.normalize()));
+        """
+            .formatted(module.normalize());
+    Go.NEWEST.run(folder, script);
     run(List.of(folder.resolve("program").toString()));
   }
 
