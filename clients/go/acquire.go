@@ -133,7 +133,7 @@ func (a *acquisition) queue(ctx context.Context) (leased, error) {
 	if err != nil {
 		return created, err
 	}
-	position := c.keep(ctx, "the position in the queue for "+a.subject(), created.expiry, leaseRenewal(created.lease))
+	position := c.keep(ctx, "the position in the queue for "+a.subject(), created, nil)
 	granted, err := a.awaitGrant(ctx, created.lease)
 	position.stop()
 	if err != nil {
@@ -144,8 +144,9 @@ func (a *acquisition) queue(ctx context.Context) (leased, error) {
 }
 
 func (a *acquisition) awaitGrant(ctx context.Context, lease string) (leased, error) {
+	newUntil := a.client.now() + pollMax
 	for ticket := ""; ; {
-		polled, err := a.poll(ctx, lease, ticket)
+		polled, err := a.poll(ctx, lease, ticket, a.client.now() < newUntil)
 		switch {
 		case isTemporary(err) && a.left() > 0:
 			a.pause(ctx, err)
@@ -160,10 +161,13 @@ func (a *acquisition) awaitGrant(ctx context.Context, lease string) (leased, err
 }
 
 // poll enters the queue or asks for the ticket. Without a free slot it waits here, not at the node.
-func (a *acquisition) poll(ctx context.Context, lease, ticket string) (leased, error) {
+func (a *acquisition) poll(ctx context.Context, lease, ticket string, isNew bool) (leased, error) {
 	var wait time.Duration
 	if a.client.polls.tryTake() {
 		defer a.client.polls.give()
+		wait = max(0, min(a.left(), pollMax))
+	} else if isNew && a.client.newPolls.tryTake() {
+		defer a.client.newPolls.give()
 		wait = max(0, min(a.left(), pollMax))
 	} else if ticket != "" {
 		sleep(ctx, min(a.left(), jitter(time.Second)))
@@ -193,7 +197,7 @@ func (a *acquisition) pause(ctx context.Context, err error) {
 		a.warned = true
 		a.client.warn("the wait goes on after a failure", a.kind.name, a.name, "error", err)
 	}
-	sleep(ctx, min(a.left(), retryPause))
+	sleep(ctx, min(a.left(), max(retryPause, a.client.outage.pause(a.client.now()))))
 }
 
 func (a *acquisition) notGranted(ctx context.Context) error {

@@ -59,17 +59,33 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 		return nil, invalid("%v", err)
 	}
 	response = &Response{sentAt: c.now(), abort: abort}
-	if err := k.exchange(request, response); err != nil {
-		if parent.Err() == nil {
-			c.routes.discardIdle() // A balancer may have forgotten them all.
+	began := time.Now()
+	if k.isHedge {
+		c.pool.distrust(k, began.Add(-limit/2)) // It needs a connection that has just worked, or a new one.
+	}
+	connection := c.pool.take(k)
+	if err := k.exchange(connection, request, response); err != nil {
+		if !connected.Load() {
+			c.pool.give(connection) // Its handshake may still succeed.
+			return nil, err
+		}
+		connection.close()
+		if parent.Err() == nil || k.hasMissedDeadline(parent) {
+			c.pool.distrust(k, began)
 		}
 		return nil, err
+	}
+	if response.stream == nil {
+		c.pool.give(connection)
 	}
 	if !c.cluster.accept(response.Header) {
 		return nil, errReplaced
 	}
 	if !response.isSuccess() {
 		return nil, response.refusal()
+	}
+	if !k.isStream {
+		c.routes.prove(k.route)
 	}
 	return response, nil
 }
@@ -102,8 +118,8 @@ func (c *Client) httpRequest(ctx context.Context, k *call, limit time.Duration) 
 	return request, nil
 }
 
-func (k *call) exchange(request *http.Request, into *Response) error {
-	raw, err := k.route.transport.RoundTrip(request)
+func (k *call) exchange(over *connection, request *http.Request, into *Response) error {
+	raw, err := over.transport.RoundTrip(request)
 	if err != nil {
 		return err
 	}
@@ -113,7 +129,10 @@ func (k *call) exchange(request *http.Request, into *Response) error {
 		body = io.LimitReader(body, problemBytesMax)
 	} else if k.isStream {
 		into.stream = body
-		context.AfterFunc(request.Context(), func() { raw.Body.Close() })
+		context.AfterFunc(request.Context(), func() {
+			raw.Body.Close()
+			over.close()
+		})
 		return nil
 	}
 	defer raw.Body.Close()

@@ -26,6 +26,8 @@ type call struct {
 	Request
 	repeatable bool          // A second application does no harm, so it needs no key.
 	isUpkeep   bool          // It renews or releases.
+	isRenewal  bool          // The renewer sends it.
+	isHedge    bool          // It runs beside an unanswered renewal, and has one attempt.
 	isStream   bool          // The caller reads the body.
 	limit      time.Duration // replaces the timeouts of both the call and an attempt
 	grantEnd   time.Duration // the deadline of the grant that it releases
@@ -45,6 +47,11 @@ func (k *call) outcome() Outcome {
 		return Unknown
 	}
 	return NotApplied
+}
+
+// hasMissedDeadline reports whether the caller's deadline has ended a request that should be short.
+func (k *call) hasMissedDeadline(ctx context.Context) bool {
+	return ctx.Err() == context.DeadlineExceeded && k.Wait == 0
 }
 
 func (k *call) attemptLimit(timeout, now time.Duration) time.Duration {
@@ -88,7 +95,7 @@ func (c *Client) send(ctx context.Context, k *call) (response *Response, err err
 }
 
 func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Duration) (*Response, error) {
-	k.route, k.failures = c.routes.first(), map[route]error{}
+	k.route, k.failures = c.routes.first(k.isRenewal), map[route]error{}
 	end, cluster := timeoutEnd, c.cluster.current()
 	for moves, logins := 0, 0; ctx.Err() == nil; {
 		if k.key != "" && !k.maybeApplied {
@@ -102,6 +109,7 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 		c.refreshCredentials(time.Second)
 		response, err := c.attempt(ctx, k, k.attemptLimit(timeout, c.now()), end-c.now())
 		if err == nil {
+			c.served(k)
 			return response, nil
 		}
 		refusal, isRefusal := err.(*Error)
@@ -109,23 +117,27 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 			k.lastRefusal = refusal
 		} else if ctx.Err() != nil {
 			// Otherwise callers with short deadlines would never leave a silent node.
-			if ctx.Err() == context.DeadlineExceeded && k.Wait == 0 {
+			if k.hasMissedDeadline(ctx) {
 				c.routes.failOver(k.route)
-				c.routes.discardIdle()
 			}
 			break
 		}
 		k.failures[k.route] = err
 		pause := func(d time.Duration) { sleep(ctx, min(d, lastStart-c.now())) }
 		switch {
+		case k.isHedge && !errors.Is(err, ErrLost):
+			return nil, k.giveUp(ctx)
 		case !isRefusal || refusal.isOfOneNode():
+			if k.isRenewal {
+				c.routes.disprove(k.route)
+			}
 			k.route = c.routes.failOver(k.route)
 			moves++
 			if count := c.routes.count(); moves%count == 0 {
 				if k.trustsNoNode() {
 					return nil, k.giveUp(ctx)
 				}
-				pause(jitter(min(time.Second, 25*time.Millisecond<<min(moves/count, 6))))
+				pause(c.backoff(ctx, k, moves/count, lastStart-c.now()))
 			}
 		case refusal.Code == "rate-limited": // A change of nodes would evade the limit.
 			pause(refusal.retryAfter() + jitter(retryPause))
@@ -134,10 +146,30 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 			logins++
 			c.refreshCredentials(0)
 		default:
+			c.served(k)
 			return nil, k.refused(refusal, cluster == "" || cluster == c.cluster.current())
 		}
 	}
 	return nil, k.giveUp(ctx)
+}
+
+// served ignores renewals and releases, because an overloaded node may serve nothing else.
+func (c *Client) served(k *call) {
+	if !k.isUpkeep {
+		c.outage.end()
+	}
+}
+
+// backoff returns the pause after a round. A long one leaves time for a last round.
+func (c *Client) backoff(ctx context.Context, k *call, round int, left time.Duration) time.Duration {
+	own := jitter(min(time.Second, 25*time.Millisecond<<min(round, 6)))
+	if k.isUpkeep {
+		return own
+	}
+	if deadline, ok := ctx.Deadline(); ok {
+		left = min(left, time.Until(deadline))
+	}
+	return max(own, min(c.outage.pause(c.now()), max(time.Second, left-time.Second/2)))
 }
 
 func (c *Client) refreshCredentials(maxAge time.Duration) {
@@ -146,7 +178,7 @@ func (c *Client) refreshCredentials(maxAge time.Duration) {
 		c.warn("the client keeps its last credentials", "error", err)
 	}
 	if changed {
-		c.routes.discardIdle()
+		c.pool.discardAll()
 	}
 }
 

@@ -26,9 +26,12 @@ type Client struct {
 	cluster     knownCluster
 	sessions    sessions
 	lines       lines
+	pool        pool
+	renewer     renewer
+	outage      outage
 
 	// Each kind of request has its own slots, so a renewal never queues behind a call.
-	calls, upkeep, polls slots
+	calls, upkeep, polls, newPolls slots
 
 	open          context.Context // ends with Close
 	close         context.CancelCauseFunc
@@ -91,11 +94,13 @@ func New(options ...Option) (*Client, error) {
 	c := &Client{
 		config:      settings,
 		credentials: credentials,
-		routes:      newRoutes(urls, settings, credentials),
+		routes:      newRoutes(urls, settings),
 		calls:       make(slots, callsMax),
 		upkeep:      make(slots, callsMax),
 		polls:       make(slots, pollsMax),
+		newPolls:    make(slots, newPollsMax),
 	}
+	c.pool.client, c.renewer.client = c, c
 	c.open, c.close = context.WithCancelCause(context.Background())
 	return c, nil
 }
@@ -108,7 +113,7 @@ func (c *Client) Close() {
 	for registration := range c.registrations.Range {
 		registration.(*Registration).Close()
 	}
-	c.routes.discardIdle()
+	c.pool.discardAll()
 }
 
 func (c *Client) now() time.Duration { return c.config.Now() }

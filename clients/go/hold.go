@@ -84,7 +84,7 @@ func (c *Client) hold(ctx context.Context, a *acquisition, work Work, options []
 	}
 	grant := &Grant{of: a, lease: granted.lease, token: granted.token}
 	grant.outer, _ = ctx.Value(grantKey{c}).(*Grant)
-	grant.keeper = c.keep(ctx, a.subject(), granted.expiry, a.renewal(granted.lease))
+	grant.keeper = c.keep(ctx, a.subject(), granted, a)
 	ctx = context.WithValue(grant.keeper.doubted, grantKey{c}, grant)
 	defer func() {
 		cause := context.Cause(ctx)

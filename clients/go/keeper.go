@@ -7,48 +7,46 @@ import (
 	"time"
 )
 
-// Timers stop during a suspension, so a keeper reads the clock at this interval.
-const tick = 100 * time.Millisecond
-
 // An expiry has the times of a lease, on the client's clock.
-type expiry struct{ renewAt, doubtAt, deadline time.Duration }
+type expiry struct{ ttl, start, renewAt, doubtAt, deadline time.Duration }
 
-// A keeper renews a lease or grant, and reports doubt and loss.
+// A keeper has the state of a lease or grant that the renewer renews, and reports doubt and loss.
 type keeper struct {
-	client  *Client
-	subject string
+	client   *Client
+	subject  string
+	lease    string
+	hasGrant bool
+	renewal  Request // renews it alone
 
 	doubted, lost context.Context // each ends with its cause
 	doubt, lose   context.CancelCauseFunc
+	running       context.Context // ends with stop or the loss
 	stop          context.CancelFunc
 
-	mu      sync.Mutex
-	expiry  expiry
-	failure error // of the last renewal
+	mu       sync.Mutex
+	expiry   expiry
+	failure  error // of the last renewal
+	renewing bool
+	askedAt  time.Duration // the start of the last renewal or hedge
 }
 
-// keep starts the renewals. In doubt it cancels doubted, a child of ctx. The end of ctx does not end them.
-func (c *Client) keep(ctx context.Context, subject string, first expiry, renewal Request) *keeper {
-	k := &keeper{client: c, subject: subject, expiry: first}
+// keep starts the renewals of a lease, or of the grant on it if there is an acquisition.
+// In doubt it cancels doubted, a child of ctx. The end of ctx does not end the renewals.
+func (c *Client) keep(ctx context.Context, subject string, first leased, of *acquisition) *keeper {
+	k := &keeper{client: c, subject: subject, lease: first.lease, expiry: first.expiry, renewal: leaseRenewal(first.lease)}
+	if of != nil {
+		k.hasGrant, k.renewal = true, of.renewal(first.lease)
+	}
 	k.doubted, k.doubt = context.WithCancelCause(ctx)
 	k.lost, k.lose = context.WithCancelCause(context.Background())
 	running, stop := context.WithCancel(k.lost)
+	k.running = running
 	k.stop = func() {
 		stop()
 		k.doubt(nil)
+		c.renewer.remove(k)
 	}
-	go func() {
-		for sleep(running, tick) {
-			k.check()
-		}
-	}()
-	go func() {
-		for sleep(running, tick) {
-			if c.now() >= k.times().renewAt {
-				k.renew(running, renewal)
-			}
-		}
-	}()
+	c.renewer.add(k)
 	return k
 }
 
@@ -88,23 +86,53 @@ func lostError(subject, reason string) error {
 	return newError("grant-lost", Unknown, "%s is lost: %s", subject, reason)
 }
 
-// renew uses a third of the remaining time, so that time is left for other nodes.
-func (k *keeper) renew(ctx context.Context, renewal Request) {
-	if errors.Is(k.check(), ErrLost) {
-		return
-	}
-	c := k.client
-	limit := max(attemptMin, min((k.times().deadline-c.now())/3, c.config.Timeout))
-	renewed, err := c.sendForLease(ctx, &call{Request: renewal, repeatable: true, isUpkeep: true, limit: limit})
+func (k *keeper) isDue(now time.Duration) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if ctx.Err() != nil {
+	return !k.renewing && now >= k.expiry.renewAt
+}
+
+// beginRenewal reports whether the caller must renew, and record the result.
+// With early, a renewal that is due soon begins too, so that it can share a request.
+func (k *keeper) beginRenewal(now time.Duration, early bool) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	due := k.expiry.renewAt
+	if early {
+		due -= k.expiry.ttl / 6
+	}
+	if k.renewing || now < due {
+		return false
+	}
+	k.renewing, k.askedAt = true, now
+	return true
+}
+
+// beginHedge reports whether an unanswered renewal needs a second request beside it.
+// That happens at most four times, between half of the TTL and the doubt.
+func (k *keeper) beginHedge(now time.Duration) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	e := k.expiry
+	if !k.renewing || now < max(e.deadline-e.ttl/2, k.askedAt+e.ttl/15) || now >= e.doubtAt {
+		return false
+	}
+	k.askedAt = now
+	return true
+}
+
+func (k *keeper) record(renewed expiry, err error, isHedge bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.running.Err() != nil {
 		return
 	}
-	k.failure = err
+	if !isHedge {
+		k.renewing, k.failure = false, err
+	}
 	if errors.Is(err, ErrLost) {
 		k.end(details(err).Message)
-	} else if err == nil && c.now() < k.expiry.deadline {
-		k.expiry = renewed.expiry
+	} else if err == nil && k.client.now() < k.expiry.deadline && renewed.start >= k.expiry.start {
+		k.expiry = renewed
 	}
 }

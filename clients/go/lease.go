@@ -22,6 +22,19 @@ type leased struct {
 	expiry expiry
 }
 
+type leaseTimes struct {
+	TTL        int64 `json:"ttl_ms"`
+	Waited     int64 `json:"waited_ms"`
+	RenewAfter int64 `json:"renew_after_ms"`
+	ExpiresIn  int64 `json:"expires_in_ms"`
+}
+
+// from counts from the sending, because the response may have been slow.
+func (t leaseTimes) from(sentAt time.Duration) expiry {
+	at := func(ms int64) time.Duration { return sentAt + time.Duration(t.Waited+ms)*time.Millisecond }
+	return expiry{time.Duration(t.TTL) * time.Millisecond, at(0), at(t.RenewAfter), at(t.ExpiresIn - t.TTL/4), at(t.ExpiresIn)}
+}
+
 func (c *Client) sendForLease(ctx context.Context, k *call) (leased, error) {
 	response, err := c.send(ctx, k)
 	if err != nil {
@@ -30,18 +43,12 @@ func (c *Client) sendForLease(ctx context.Context, k *call) (leased, error) {
 	var body struct {
 		ID, Lease, Ticket string
 		Token             int64
-		TTL               int64 `json:"ttl_ms"`
-		Waited            int64 `json:"waited_ms"`
-		RenewAfter        int64 `json:"renew_after_ms"`
-		ExpiresIn         int64 `json:"expires_in_ms"`
+		leaseTimes
 	}
 	if err := response.Decode(&body); err != nil || response.Status == 202 {
 		return leased{ticket: body.Ticket}, err
 	}
-	// The times count from the sending, because the response may have been slow.
-	at := func(ms int64) time.Duration { return response.sentAt + time.Duration(body.Waited+ms)*time.Millisecond }
-	times := expiry{at(body.RenewAfter), at(body.ExpiresIn - body.TTL/4), at(body.ExpiresIn)}
-	return leased{lease: cmp.Or(body.Lease, body.ID), token: body.Token, expiry: times}, nil
+	return leased{lease: cmp.Or(body.Lease, body.ID), token: body.Token, expiry: body.from(response.sentAt)}, nil
 }
 
 func leaseRenewal(id string) Request {

@@ -50,7 +50,7 @@ func (r *Registration) write(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	keeper := c.keep(context.Background(), "the registration", created.expiry, leaseRenewal(created.lease))
+	keeper := c.keep(context.Background(), "the registration", created, nil)
 	lease := created.lease
 	_, err = c.Put(ctx, r.key, r.value, func(w *write) { w.Query.Set("lease", created.lease) })
 	if err == nil {

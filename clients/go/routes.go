@@ -2,10 +2,8 @@ package lockstep
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"net"
-	"net/http"
 	"net/url"
 	"slices"
 	"sync"
@@ -17,9 +15,8 @@ import (
 const addressAgeMax = 10 * time.Second
 
 type endpoint struct {
-	url       *url.URL
-	transport *http.Transport
-	next      *endpoint
+	url  *url.URL
+	next *endpoint
 
 	// routes.mu guards these.
 	addresses  []string
@@ -54,24 +51,13 @@ type routes struct {
 	endpoints []*endpoint
 	mu        sync.Mutex
 	current   route
+	proven    route // has responded last, so it has a connection for renewals; or is empty
 }
 
-func newRoutes(urls []*url.URL, settings config.Config, credentials *config.Credentials) *routes {
+func newRoutes(urls []*url.URL, settings config.Config) *routes {
 	r := &routes{config: settings}
-	dialer := &net.Dialer{Timeout: settings.Timeout}
 	for _, u := range urls {
-		// With its own dialers, a Transport uses HTTP/1.1, so a dead connection costs only one request.
-		e := &endpoint{url: u, transport: &http.Transport{
-			DialContext: dialer.DialContext,
-			DialTLSContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-				secure := tls.Dialer{NetDialer: dialer, Config: credentials.TLS()}
-				secure.Config.ServerName = u.Hostname()
-				return secure.DialContext(ctx, network, address)
-			},
-			DisableCompression:  true,
-			MaxIdleConnsPerHost: callsMax,
-			IdleConnTimeout:     30 * time.Second,
-		}}
+		e := &endpoint{url: u}
 		if net.ParseIP(u.Hostname()) != nil {
 			e.addresses, e.lookedUpAt = []string{u.Hostname()}, forever
 		}
@@ -84,11 +70,43 @@ func newRoutes(urls []*url.URL, settings config.Config, credentials *config.Cred
 	return r
 }
 
-func (r *routes) first() route {
+// first returns the route on which a call begins. Renewals stay with their
+// connection until another route has responded, or they fail themselves.
+func (r *routes) first(isRenewal bool) route {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if isRenewal && r.proven.endpoint != nil {
+		return r.proven
+	}
 	return r.current
 }
+
+func (r *routes) prove(to route) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.proven = to
+}
+
+// offer gives a route with an idle connection to renewals that have none.
+func (r *routes) offer(to route) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.proven.endpoint == nil {
+		r.proven = to
+	}
+}
+
+func (r *routes) disprove(failed route) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.proven.endpoint != nil && r.proven.known() == failed.known() {
+		r.proven = route{}
+	}
+}
+
+// hasOneEndpoint reports whether the nodes may be behind a balancer,
+// where each new connection can lead to the same dead machine.
+func (r *routes) hasOneEndpoint() bool { return len(r.endpoints) == 1 }
 
 func (r *routes) count() (n int) {
 	r.mu.Lock()
@@ -162,10 +180,4 @@ func (r *routes) refresh(e *endpoint, maxAge time.Duration) {
 		close(e.lookUp)
 		e.lookUp, e.lookedUpAt = nil, r.config.Now()
 	}()
-}
-
-func (r *routes) discardIdle() {
-	for _, e := range r.endpoints {
-		e.transport.CloseIdleConnections()
-	}
 }

@@ -9,6 +9,8 @@ const (
 	callsMax = 64
 	pollsMax = 128
 	lineMax  = 16
+	// New waits have further slots, so that standbys do not slow a lock that changes hands often.
+	newPollsMax = 64
 )
 
 // slots is a semaphore.

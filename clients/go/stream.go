@@ -52,7 +52,9 @@ func (s *stream) run(ctx context.Context) error {
 		case err != nil && !warned:
 			s.client.warn("the watch goes on after a failure", "path", s.request.Path, "error", err)
 		}
-		warned = err != nil
+		if warned = err != nil; warned {
+			sleep(ctx, s.client.outage.pause(s.client.now()))
+		}
 	}
 }
 
@@ -77,7 +79,7 @@ func (s *stream) connect(ctx context.Context) error {
 		s.cluster = url.Values{"cluster": {id}, "epoch": {epoch}}
 	}
 	if err = s.read(ctx, response); err == nil && ctx.Err() == nil {
-		s.client.routes.discardIdle()
+		s.client.pool.distrust(k, time.Now())
 		s.client.routes.failOver(k.route)
 	}
 	return err

@@ -39,7 +39,7 @@ func (c Config) Credentials() (*Credentials, error) {
 		return nil, errors.New("WithToken or LOCKSTEP_AUTH_TOKEN is not one word of ASCII: give only the token")
 	}
 	s.token.Store(&token)
-	s.tls.Store(&tls.Config{})
+	s.tls.Store(&tls.Config{ClientSessionCache: tls.NewLRUClientSessionCache(0)})
 	err := s.read()
 	if info, err := os.Stat(s.tokenFile); err == nil && !info.Mode().IsRegular() {
 		s.tokenFile = "" // A pipe can be read only once.
@@ -50,8 +50,27 @@ func (c Config) Credentials() (*Credentials, error) {
 // Token returns the token, or "".
 func (s *Credentials) Token() string { return *s.token.Load() }
 
-// TLS returns a copy of the settings for a new connection.
-func (s *Credentials) TLS() *tls.Config { return s.tls.Load().Clone() }
+// TLS returns the settings for a new connection to one address of a host.
+func (s *Credentials) TLS(host, address string) *tls.Config {
+	settings := s.tls.Load().Clone()
+	settings.ServerName = host
+	settings.ClientSessionCache = sessionsAt{address, settings.ClientSessionCache}
+	return settings
+}
+
+// sessionsAt separates the nodes of one host name, because each resumes only its own TLS sessions.
+type sessionsAt struct {
+	address string
+	all     tls.ClientSessionCache
+}
+
+func (s sessionsAt) Get(host string) (*tls.ClientSessionState, bool) {
+	return s.all.Get(host + " " + s.address)
+}
+
+func (s sessionsAt) Put(host string, session *tls.ClientSessionState) {
+	s.all.Put(host+" "+s.address, session)
+}
 
 // Renewable reports whether other credentials may appear after a 401.
 func (s *Credentials) Renewable() bool {
@@ -135,8 +154,12 @@ func (s *Credentials) readFolder() error {
 		}
 		next.Certificates = []tls.Certificate{pair}
 	}
-	s.pem = authority + certificate
-	s.tls.Store(next)
+	if s.pem != authority+certificate {
+		// A resumed session would keep the previous certificate.
+		next.ClientSessionCache = tls.NewLRUClientSessionCache(0)
+		s.pem = authority + certificate
+		s.tls.Store(next)
+	}
 	return nil
 }
 

@@ -1,0 +1,90 @@
+package lockstep
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"net/http"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	idleMax = 30 * time.Second
+	// A busy node delays handshakes, so one may outlast the request that began it.
+	handshakeMax = 30 * time.Second
+)
+
+// A connection has a Transport of its own, because a Transport can neither
+// reserve nor close a single one of its connections.
+type connection struct {
+	client    *Client
+	route     route
+	transport *http.Transport
+	socket    atomic.Pointer[socket]
+
+	// pool.mu guards these.
+	idleSince time.Time
+	suspect   bool // It has outlived a failure only because renewals need it.
+}
+
+// A socket records how far its connection is.
+type socket struct {
+	net.Conn
+	ready, closed atomic.Bool
+}
+
+func (s *socket) Close() error {
+	s.closed.Store(true)
+	return s.Conn.Close()
+}
+
+// newConnection returns a connection that opens with its first request.
+func newConnection(client *Client, to route) *connection {
+	c := &connection{client: client, route: to}
+	// With its own dialers, a Transport uses HTTP/1.1, so a dead connection costs only one request.
+	c.transport = &http.Transport{
+		DialContext:        c.dial,
+		DialTLSContext:     c.dial,
+		DisableCompression: true,
+		MaxConnsPerHost:    1, // A request waits for the handshake of the previous one.
+		IdleConnTimeout:    idleMax,
+	}
+	return c
+}
+
+// dial goes on after the end of its request, until close.
+func (c *connection) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, max(handshakeMax, c.client.config.Timeout))
+	defer cancel()
+	plain, err := new(net.Dialer).DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	s := &socket{Conn: plain}
+	c.socket.Store(s)
+	if c.route.url.Scheme != "https" {
+		s.ready.Store(true)
+		return s, nil
+	}
+	secure := tls.Client(s, c.client.credentials.TLS(c.route.url.Hostname(), address))
+	if err := secure.HandshakeContext(ctx); err != nil {
+		s.Close()
+		return nil, err
+	}
+	s.ready.Store(true)
+	if c.client.pool.refresh(c) {
+		c.client.routes.offer(c.route)
+	}
+	return secure, nil
+}
+
+// isOpen is also true during the TLS handshake.
+func (c *connection) isOpen() bool {
+	s := c.socket.Load()
+	return s != nil && !s.closed.Load()
+}
+
+func (c *connection) isReady() bool { return c.isOpen() && c.socket.Load().ready.Load() }
+
+func (c *connection) close() { c.transport.CloseIdleConnections() }

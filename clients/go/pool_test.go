@@ -1,0 +1,98 @@
+package lockstep
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/pem"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+// onTLSMocks returns a client of two nodes, and its ca.crt. Each handshake calls onHello.
+func onTLSMocks(t *testing.T, onHello func(), handler http.HandlerFunc) (*Client, string) {
+	var urls []string
+	authority := filepath.Join(t.TempDir(), "ca.crt")
+	for range 2 {
+		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Lockstep-Node", "mock")
+			handler(w, r)
+		}))
+		server.TLS = &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
+			onHello()
+			return nil, nil
+		}}
+		server.StartTLS()
+		t.Cleanup(server.Close)
+		urls = append(urls, server.URL)
+		must(0, os.WriteFile(authority, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600))
+	}
+	c := must(New(WithEndpoints(urls...), WithCertificates(filepath.Dir(authority)), WithToken(""), WithTimeout(time.Hour)))
+	t.Cleanup(c.Close)
+	return c, authority
+}
+
+func bodyOf(t *testing.T, c *Client) string {
+	return string(must(c.Do(t.Context(), Request{Path: "/v1/any"})).Body)
+}
+
+func TestEachNodeResumesItsTLSSessionUntilTheCertificatesChange(t *testing.T) {
+	c, authority := onTLSMocks(t, func() {}, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Connection", "close")
+		fmt.Fprint(w, r.TLS.DidResume)
+	})
+	for _, resumed := range []string{"false", "false", "true", "true"} {
+		wantEqual(t, bodyOf(t, c), resumed)
+		c.routes.failOver(c.routes.first(false))
+		c.refreshCredentials(0)
+	}
+	content := must(os.ReadFile(authority))
+	must(0, os.WriteFile(authority, append(content, content...), 0o600))
+	c.refreshCredentials(0)
+	wantEqual(t, bodyOf(t, c), "false")
+}
+
+func TestHandshakeOutlastsItsRequestAndServesTheNext(t *testing.T) {
+	var hellos atomic.Int32
+	ctx, cancel := context.WithCancel(t.Context())
+	admitted := make(chan struct{})
+	c, _ := onTLSMocks(t, func() {
+		hellos.Add(1)
+		cancel()
+		<-admitted
+	}, func(http.ResponseWriter, *http.Request) {})
+	first := &call{Request: Request{Method: "GET", Path: "/v1/any"}}
+	_, err := c.send(ctx, first)
+	c.pool.distrust(first, time.Now())
+	close(admitted)
+	wantError(t, err, context.Canceled)
+	bodyOf(t, c)
+	wantEqual(t, hellos.Load(), 1)
+}
+
+func TestFailureSparesAConnectionThatHasRespondedSince(t *testing.T) {
+	arrived, fail := make(chan struct{}), make(chan struct{})
+	var first atomic.Bool
+	c := onMock(t, func(w http.ResponseWriter, r *http.Request) {
+		if !first.Swap(true) {
+			close(arrived)
+			<-fail
+			panic(http.ErrAbortHandler)
+		}
+		fmt.Fprint(w, r.RemoteAddr)
+	}, WithTimeout(time.Hour))
+	var group sync.WaitGroup
+	var ofRetry string
+	group.Go(func() { ofRetry = bodyOf(t, c) })
+	<-arrived
+	good := bodyOf(t, c)
+	close(fail)
+	group.Wait()
+	wantEqual(t, ofRetry, good)
+}

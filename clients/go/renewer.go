@@ -1,0 +1,168 @@
+package lockstep
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// Timers stop during a suspension, so the renewer reads the clock at this interval.
+	tick      = 100 * time.Millisecond
+	bulkMax   = 10_000
+	bulkPause = time.Minute
+)
+
+// A renewer renews all leases and grants of a client, in bulk if several are due.
+// Its timer runs only while there are any, and never waits for the network.
+type renewer struct {
+	client        *Client
+	bulkAllowedAt atomic.Int64
+
+	mu      sync.Mutex
+	keepers map[*keeper]bool
+	stop    context.CancelFunc // ends the timer
+}
+
+func (r *renewer) add(k *keeper) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.keepers) == 0 {
+		running, stop := context.WithCancel(context.Background())
+		r.keepers, r.stop = map[*keeper]bool{}, stop
+		go func() {
+			for sleep(running, tick) {
+				r.tick()
+			}
+		}()
+	}
+	r.keepers[k] = true
+}
+
+func (r *renewer) remove(k *keeper) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if delete(r.keepers, k); len(r.keepers) == 0 {
+		r.stop()
+	}
+}
+
+func (r *renewer) hasLeases() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.keepers) > 0
+}
+
+func (r *renewer) tick() {
+	now, size := r.client.now(), 1
+	r.mu.Lock()
+	keepers := slices.Collect(maps.Keys(r.keepers))
+	r.mu.Unlock()
+	if int64(now) >= r.bulkAllowedAt.Load() {
+		size = bulkMax
+	}
+	early := size > 1 && slices.ContainsFunc(keepers, func(k *keeper) bool { return k.isDue(now) })
+	var due, unanswered []*keeper
+	for _, k := range keepers {
+		switch k.check(); {
+		case k.running.Err() != nil:
+			r.remove(k)
+		case k.beginRenewal(now, early):
+			due = append(due, k)
+		case r.client.routes.hasOneEndpoint() && k.beginHedge(now):
+			unanswered = append(unanswered, k)
+		}
+	}
+	for batch := range slices.Chunk(due, size) {
+		go r.renew(batch, false)
+	}
+	// Without bulk renewal, many hedges would take the slots of the renewals.
+	if len(unanswered) > 0 && len(unanswered) <= size {
+		go r.renew(unanswered, true)
+	}
+}
+
+func (r *renewer) renew(batch []*keeper, isHedge bool) {
+	if len(batch) > 1 {
+		r.renewInBulk(batch, isHedge)
+		return
+	}
+	k := batch[0]
+	renewed, err := r.client.sendForLease(k.running, r.call(k.renewal, batch, isHedge))
+	k.record(renewed.expiry, err, isHedge)
+}
+
+// call uses a third of the remaining time, so that time is left for other nodes.
+func (r *renewer) call(request Request, batch []*keeper, isHedge bool) *call {
+	limit, now := r.client.config.Timeout, r.client.now()
+	for _, k := range batch {
+		limit = min(limit, (k.times().deadline-now)/3)
+	}
+	return &call{Request: request, repeatable: true, isUpkeep: true, isRenewal: true, isHedge: isHedge, limit: max(attemptMin, limit)}
+}
+
+type bulkResult struct {
+	leaseTimes
+	Lost           []json.RawMessage
+	LostIncomplete bool `json:"lost_incomplete"`
+	GrantsHeld     int  `json:"grants_held"`
+}
+
+// confirms also checks the grant, because its lease can outlive a forced release.
+func (b bulkResult) confirms(k *keeper) bool {
+	return b.ExpiresIn > 0 && (!k.hasGrant || b.Lost != nil && len(b.Lost) == 0 && !b.LostIncomplete && b.GrantsHeld == 1)
+}
+
+// renewInBulk leaves all that the response does not confirm to single renewals.
+func (r *renewer) renewInBulk(batch []*keeper, isHedge bool) {
+	results, sentAt, err := r.sendBulk(batch, isHedge)
+	// The user may lack the permission for leases, or a proxy may not pass the route.
+	refused := err != nil && isSettled(err) && details(err).Code != "cancelled" || details(err).Code == "bad-response"
+	// Below cluster level 3, the renewal of a lease says nothing about its grants.
+	if refused || slices.ContainsFunc(results, func(b bulkResult) bool { return b.ExpiresIn > 0 && b.Lost == nil }) {
+		r.bulkAllowedAt.Store(int64(r.client.now() + bulkPause))
+	}
+	for i, k := range batch {
+		switch {
+		case err != nil && !refused:
+			k.record(expiry{}, err, isHedge)
+		case i < len(results) && results[i].confirms(k):
+			k.record(results[i].from(sentAt), nil, isHedge)
+		case !isHedge:
+			go r.renew(batch[i:i+1], false)
+		}
+	}
+}
+
+// sendBulk gives up when all keepers have stopped.
+func (r *renewer) sendBulk(batch []*keeper, isHedge bool) ([]bulkResult, time.Duration, error) {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	go func() {
+		defer cancel()
+		for _, k := range batch {
+			select {
+			case <-k.running.Done():
+			case <-ctx.Done():
+			}
+		}
+	}()
+	ids := make([]string, len(batch))
+	for i, k := range batch {
+		ids[i] = k.lease
+	}
+	request := Request{Method: "POST", Path: "/v1/leases:renew", Body: fields{"ids": ids}}
+	response, err := r.client.send(ctx, r.call(request, batch, isHedge))
+	if err != nil {
+		return nil, 0, err
+	}
+	var body struct{ Results []bulkResult }
+	if err := response.Decode(&body); err != nil {
+		return nil, 0, err
+	}
+	return body.Results, response.sentAt, nil
+}
