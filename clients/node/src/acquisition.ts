@@ -127,9 +127,10 @@ export class Acquisition {
   }
 
   async #awaitGrant(lease: string): Promise<Answer> {
+    const newUntil = this.transport.now() + POLL_MAX_MS;
     for (let ticket: string | undefined; ;) {
       try {
-        const answer = await this.#poll(lease, ticket);
+        const answer = await this.#poll(lease, ticket, this.transport.now() < newUntil);
         if (answer.status !== 202) return answer;
         if (!this.#leftMs) this.#notGranted();
         ({ ticket } = answer.json() as { ticket: string });
@@ -141,12 +142,13 @@ export class Acquisition {
   }
 
   /** Enters the queue or asks for the ticket. Without a free slot it waits here, not at the node. */
-  async #poll(lease: string, ticket: string | undefined): Promise<Answer> {
+  async #poll(lease: string, ticket: string | undefined, isNew: boolean): Promise<Answer> {
     const { transport, target, options } = this;
-    const hasSlot = transport.polls.tryTake();
+    const choices = isNew ? [transport.polls, transport.newPolls] : [transport.polls];
+    const slots = choices.find((choice) => choice.tryTake());
     try {
-      if (ticket && !hasSlot) await sleep(Math.min(this.#leftMs, jitter(1000)), options);
-      const waitMs = hasSlot ? Math.min(this.#leftMs, POLL_MAX_MS) : 0;
+      if (ticket && !slots) await sleep(Math.min(this.#leftMs, jitter(1000)), options);
+      const waitMs = slots ? Math.min(this.#leftMs, POLL_MAX_MS) : 0;
       const wait = duration(waitMs);
       const body = { ...this.#fields, lease, keep: true, wait };
       const request = ticket
@@ -154,7 +156,7 @@ export class Acquisition {
         : { method: "POST", path: target.acquirePath, body, headers: this.#deadlockHeaders() };
       return await send(transport, { ...request, waitMs, signal: options.signal });
     } finally {
-      if (hasSlot) transport.polls.give();
+      slots?.give();
     }
   }
 
@@ -170,7 +172,8 @@ export class Acquisition {
     const message = `${this.target.subject} is not available yet, and the wait goes on.`;
     if (!this.#warned) this.transport.settings.warn(`${message} ${messageOf(error)}`);
     this.#warned = true;
-    await sleep(Math.min(this.#leftMs, RETRY_PAUSE_MS), this.options);
+    const pause = Math.max(RETRY_PAUSE_MS, this.transport.outage.pause(this.transport.now()));
+    await sleep(Math.min(this.#leftMs, pause), this.options);
   }
 
   #notGranted(): never {

@@ -1,11 +1,11 @@
-import * as http from "node:http";
-import * as https from "node:https";
+import type * as http from "node:http";
 import type { TLSSocket } from "node:tls";
 import { duration } from "./encoding.js";
 import { LockstepError, messageOf, type Outcome } from "./errors.js";
 import { parseFields, parseJson } from "./json.js";
-import { nameOf, type Route } from "./routes.js";
-import { onAbort, type Waiting } from "./signals.js";
+import type { Connection } from "./pool.js";
+import type { Route } from "./routes.js";
+import { hasTimedOut, onAbort, type Waiting } from "./signals.js";
 import type { Transport } from "./transport.js";
 import type { ApiResponse } from "./types.js";
 
@@ -26,6 +26,8 @@ export interface Message extends Waiting {
   waitMs: number;
   /** The caller reads the body of a success. */
   stream?: boolean;
+  /** It may use the connection that is reserved for renewals and releases. */
+  isUpkeep: boolean;
 }
 
 export interface Answer extends ApiResponse {
@@ -72,13 +74,21 @@ export class Attempt {
       throw new Error("a restore or a recovery has replaced its cluster");
     }
     if (!isSuccess(raw)) throw readRefusal(status, headers, body.toString());
+    if (!message.stream) transport.routes.proven = route;
     const json = () => parseJson(body.toString());
     return { status, headers, body, json, raw, route, sentAt: this.sentAt ?? -Infinity };
   }
 
+  get #leavesReserve(): boolean {
+    return !this.message.isUpkeep && this.transport.renewer.hasLeases;
+  }
+
   async #exchange(): Promise<[http.IncomingMessage, Buffer]> {
-    const { signal, stream } = this.message;
-    const request = this.#open();
+    const { signal, stream, waitMs } = this.message;
+    const { pool } = this.transport;
+    const began = performance.now();
+    const connection = pool.take(this.route, this.#leavesReserve);
+    const request = this.#open(connection);
     const response = new Promise<http.IncomingMessage>((resolve, reject) => {
       request.on("response", resolve).on("error", reject);
     });
@@ -86,9 +96,16 @@ export class Attempt {
     this.#limit(request, this.#connectEnd);
     try {
       const raw = await response;
-      return [raw, stream && isSuccess(raw) ? Buffer.alloc(0) : await readBody(raw)];
+      if (stream && isSuccess(raw)) {
+        raw.once("close", () => connection.close());
+        return [raw, Buffer.alloc(0)];
+      }
+      const body = await readBody(raw);
+      pool.give(connection);
+      return [raw, body];
     } catch (error) {
-      if (!signal?.aborted) this.transport.discardIdle(); // A balancer may have forgotten them all.
+      if (this.sentAt !== undefined && (!signal?.aborted || (!waitMs && hasTimedOut(signal))))
+        pool.distrust(this.route, performance.now() - began, this.#leavesReserve);
       throw (request.socket as TLSSocket | null)?.authorizationError
         ? new Untrusted(messageOf(error))
         : error;
@@ -98,37 +115,25 @@ export class Attempt {
     }
   }
 
-  #open(): http.ClientRequest {
+  #open(connection: Connection): http.ClientRequest {
     const { transport, message, route } = this;
-    const { token, tls } = transport.settings.credentials;
-    const { protocol, host, port } = route.endpoint.url;
-    const secure = protocol === "https:";
-    const options = {
+    const { token } = transport.settings.credentials;
+    const request = connection.request({
       method: message.method,
-      host: route.address,
-      port,
       path: message.target, // `URL` and `fetch` would turn the key "a/../b" into "b".
       headers: {
         ...message.headers,
-        host,
+        host: route.endpoint.url.host,
         "user-agent": USER_AGENT,
         "request-timeout": duration(this.limitMs),
         ...(token && { authorization: `Bearer ${token}` }),
         ...(transport.closed.aborted && { connection: "close" }),
       },
-    };
-    const request = secure
-      ? https.request({
-          ...options,
-          ...tls,
-          agent: transport.https,
-          servername: nameOf(route) ?? "",
-        })
-      : http.request({ ...options, agent: transport.http });
+    });
     return request.on("socket", (socket) => {
       if (message.background) socket.unref();
       if (socket.connecting)
-        socket.once(secure ? "secureConnect" : "connect", () => this.#send(request));
+        socket.once(connection.secure ? "secureConnect" : "connect", () => this.#send(request));
       else this.#send(request);
     });
   }

@@ -24,6 +24,8 @@ export interface Request extends RequestOptions, Waiting {
   repeatable?: boolean;
   /** Both also run on a closed client. Renewals and releases have slots of their own. */
   purpose?: "upkeep" | "clean-up";
+  /** The renewer sends it. A hedge runs beside an unanswered renewal, and has one attempt. */
+  renewal?: "regular" | "hedge";
   /** Replaces the timeouts of both the call and an attempt. */
   limitMs?: number;
   /** The deadline of the grant that it releases. */
@@ -80,7 +82,10 @@ export class Call {
       if (request.waitMs) return await this.#runWithKey();
       const slots = request.purpose === "upkeep" ? transport.upkeep : transport.calls;
       if (!(await slots.take(this.#timeoutMs, this.#message))) this.#giveUp();
-      this.#route = transport.routes.current;
+      this.#route = (request.renewal && transport.routes.proven) ?? transport.routes.current;
+      // A hedge needs a connection that has just worked, or a new one.
+      if (request.renewal === "hedge")
+        transport.pool.distrust(this.#route, this.#timeoutMs / 2, false);
       return await this.#runWithKey().finally(() => slots.give());
     } finally {
       scope.end();
@@ -126,9 +131,12 @@ export class Call {
         end,
       );
       try {
-        return await attempt.run();
+        const answer = await attempt.run();
+        this.#served();
+        return answer;
       } catch (error) {
-        const pause = this.#recover(attempt, error);
+        const pause = this.#recover(attempt, error, lastStart - transport.now());
+        if (this.request.renewal === "hedge") break;
         if (pause) await sleep(Math.min(pause, lastStart - transport.now()), message);
       }
     }
@@ -136,23 +144,23 @@ export class Call {
   }
 
   /** Returns the pause before the next attempt, or throws if none can succeed. */
-  #recover({ route, sentAt }: Attempt, error: unknown): number {
+  #recover({ route, sentAt }: Attempt, error: unknown, leftMs: number): number {
     const { routes, cluster, settings } = this.transport;
     const refusal = error instanceof LockstepError ? error : undefined;
     this.#maybeApplied ||= sentAt !== undefined && refusal?.outcome !== "not_applied";
     // Otherwise callers with short deadlines would never leave a silent node.
     if (!refusal && !this.#message.waitMs && hasTimedOut(this.#message.signal)) {
       routes.failOver(route);
-      this.transport.discardIdle();
     }
     throwIfStopped(this.#message.signal, this.outcome);
     this.#failures.set(describeRoute(route), error);
     this.#lastRefusal = refusal ?? this.#lastRefusal;
     if (!refusal || isOfOneNode(refusal)) {
+      if (this.request.renewal) routes.disprove(route);
       this.#route = routes.failOver(route);
       if (++this.#moves % routes.count) return 0;
       if (this.#trustsNoNode) this.#giveUp();
-      return jitter(Math.min(1000, 25 * 2 ** (this.#moves / routes.count)));
+      return this.#backoff(this.#moves / routes.count, leftMs);
     }
     // A change of nodes would evade the limit.
     if (refusal.code === "rate-limited")
@@ -160,12 +168,26 @@ export class Call {
     if (refusal.status === 401 && settings.credentials.renewable && this.#logins < LOGIN_RETRIES) {
       return 200 * this.#logins++; // The file may be half written.
     }
+    this.#served();
     const sameCluster = ["", cluster.id].includes(this.#firstCluster);
     if (this.key && sameCluster && STORED_REFUSALS.includes(refusal.status)) {
       this.#maybeApplied = false;
       throw refusal;
     }
     throw refusal.outcome === "applied" ? refusal : amend(refusal, { outcome: this.outcome });
+  }
+
+  /** Ignores renewals and releases, because an overloaded node may serve nothing else. */
+  #served(): void {
+    if (!this.#message.isUpkeep) this.transport.outage.end();
+  }
+
+  /** Returns the pause after a round. A long one leaves time for a last round. */
+  #backoff(round: number, leftMs: number): number {
+    const own = jitter(Math.min(1000, 25 * 2 ** round));
+    if (this.#message.isUpkeep) return own;
+    const ofOutage = this.transport.outage.pause(this.transport.now());
+    return Math.max(own, Math.min(ofOutage, Math.max(1000, leftMs - 500)));
   }
 
   get #trustsNoNode(): boolean {
@@ -214,7 +236,8 @@ function encode(request: Request): Message {
     validateHeaderValue(name, value);
     headers[name.toLowerCase()] = value;
   }
-  return { method, target, headers, content, waitMs, background, stream };
+  const isUpkeep = request.purpose === "upkeep";
+  return { method, target, headers, content, waitMs, background, stream, isUpkeep };
 }
 
 function definedFields(fields: Request["query"] = {}): [string, string][] {

@@ -44,7 +44,7 @@ export async function hold<T>(
       own,
     );
     const lease = await acquisition.acquire();
-    const keeper = new Keeper(transport, target.subject, lease, target.renewal(lease.id));
+    const keeper = new Keeper(transport, target.subject, lease, target.renewal(lease.id), true);
     onAbort(keeper.doubted, () => scope.abort(keeper.doubted.reason));
     const grant = newGrant(keeper, scope.signal);
     held.set(grant, { transport, keeper, guard: target.guard(lease) });

@@ -1,19 +1,21 @@
-import { ATTEMPT_MIN_MS, send, type Request } from "./call.js";
+import { AsyncResource } from "node:async_hooks";
+import type { Request } from "./call.js";
 import { hasEnded, LockstepError, lostError, messageOf } from "./errors.js";
-import { readLease, type Lease } from "./lease.js";
+import type { Lease } from "./lease.js";
 import type { Transport } from "./transport.js";
 
-/** Timers stop during a suspension, so a keeper reads the clock at this interval. */
-const TICK_MS = 100;
-
-/** Renews a lease or grant, and reports doubt and loss. */
+/** The state of a lease or grant that the renewer renews. It reports doubt and loss. */
 export class Keeper {
   readonly #doubt = new AbortController();
   readonly #loss = new AbortController();
   readonly #running = new AbortController();
   readonly doubted: AbortSignal = this.#doubt.signal;
   readonly lost: AbortSignal = this.#loss.signal;
-  readonly #ticks = setInterval(() => void this.#tick(), TICK_MS);
+  readonly stopped: AbortSignal = this.#running.signal;
+  /** The program's listeners run in the async context of their own grant. */
+  readonly #context = new AsyncResource("LockstepKeeper");
+  /** The start of the last renewal or hedge. */
+  #askedAt = 0;
   #renewing = false;
   #lastFailure = "";
 
@@ -21,9 +23,10 @@ export class Keeper {
     private readonly transport: Transport,
     private readonly subject: string,
     public lease: Lease,
-    private readonly renewal: Request,
+    readonly renewal: Request,
+    readonly hasGrant = false,
   ) {
-    if (renewal.background) this.#ticks.unref();
+    transport.renewer.add(this);
   }
 
   get remainingMs(): number {
@@ -56,33 +59,50 @@ export class Keeper {
   }
 
   stop(): void {
-    clearInterval(this.#ticks);
+    this.transport.renewer.remove(this);
     this.#running.abort();
   }
 
-  async #tick(): Promise<void> {
-    const { transport } = this;
-    this.trouble();
-    if (this.#renewing || this.lost.aborted || transport.now() < this.lease.renewAt) return;
+  tick(): void {
+    this.#context.runInAsyncScope(() => this.trouble());
+  }
+
+  isDue(now: number): boolean {
+    return !this.#renewing && now >= this.lease.renewAt;
+  }
+
+  /**
+   * Returns whether the caller must renew, and report the result. With `early`, a renewal that is
+   * due soon begins too, so that it can share a request.
+   */
+  beginRenewal(now: number, early: boolean): boolean {
+    if (!this.isDue(early ? now + this.lease.ttlMs / 6 : now)) return false;
     this.#renewing = true;
-    try {
-      // A third of the remaining time leaves time for other nodes.
-      const limitMs = Math.max(
-        ATTEMPT_MIN_MS,
-        Math.min(this.remainingMs / 3, transport.settings.timeoutMs),
-      );
-      const answer = await send(transport, {
-        ...this.renewal,
-        limitMs,
-        signal: this.#running.signal,
-      });
-      if (this.remainingMs > 0) this.lease = readLease(answer);
-      this.#lastFailure = "";
-    } catch (error) {
-      this.#lastFailure = messageOf(error);
-      if (hasEnded(error)) this.lose(this.#lastFailure);
-    } finally {
-      this.#renewing = false;
-    }
+    this.#askedAt = now;
+    return true;
+  }
+
+  /**
+   * Returns whether an unanswered renewal needs a second request beside it. That happens at most
+   * four times, between half of the TTL and the doubt.
+   */
+  beginHedge(now: number): boolean {
+    const { ttlMs, doubtAt, deadline } = this.lease;
+    const due = Math.max(deadline - ttlMs / 2, this.#askedAt + ttlMs / 15);
+    const begins = this.#renewing && now >= due && now < doubtAt;
+    if (begins) this.#askedAt = now;
+    return begins;
+  }
+
+  renewed(lease: Lease, role: Request["renewal"]): void {
+    if (role === "regular") this.#renewing = false;
+    if (this.remainingMs > 0 && lease.start >= this.lease.start) this.lease = lease;
+    this.#lastFailure = "";
+  }
+
+  failed(error: unknown, role: Request["renewal"]): void {
+    if (role === "regular") this.#renewing = false;
+    this.#lastFailure = messageOf(error);
+    if (hasEnded(error)) this.#context.runInAsyncScope(() => this.lose(this.#lastFailure));
   }
 }

@@ -15,12 +15,14 @@ const CLEAN_UP = { purpose: "clean-up", repeatable: true, background: true } as 
 export interface Lease {
   id: string;
   token: bigint;
+  ttlMs: number;
+  start: number;
   renewAt: number;
   doubtAt: number;
   deadline: number;
 }
 
-interface LeaseBody {
+export interface LeaseBody {
   id: string;
   lease?: string;
   token?: Integer;
@@ -30,13 +32,18 @@ interface LeaseBody {
   expires_in_ms: number;
 }
 
-/** The times count from the sending, because the response may have been slow. */
 export function readLease(answer: Answer): Lease {
-  const body = answer.json() as LeaseBody;
-  const start = answer.sentAt + (body.waited_ms ?? 0);
+  return toLease(answer.json() as LeaseBody, answer.sentAt);
+}
+
+/** The times count from the sending, because the response may have been slow. */
+export function toLease(body: LeaseBody, sentAt: number): Lease {
+  const start = sentAt + (body.waited_ms ?? 0);
   return {
     id: body.lease ?? body.id,
     token: BigInt(body.token ?? 0),
+    ttlMs: body.ttl_ms,
+    start,
     renewAt: start + body.renew_after_ms,
     doubtAt: start + body.expires_in_ms - body.ttl_ms / 4,
     deadline: start + body.expires_in_ms,

@@ -20,6 +20,8 @@ export interface Route {
 /** The ring of all addresses. Calls stay with one until it fails. */
 export class Routes {
   current: Route;
+  /** Has responded last, so it has a connection for renewals. Only their own failure clears it. */
+  proven: Route | undefined;
   readonly #endpoints: Endpoint[];
 
   constructor(private readonly settings: Settings) {
@@ -54,10 +56,12 @@ export class Routes {
     this.#refresh(endpoint, 1000);
     const address = endpoint.addresses.find((_, i, all) => i > 0 && all[i - 1] === failed.address);
     const next = address ? { endpoint, address } : this.#at(this.#endpoints.indexOf(endpoint) + 1);
-    if (this.current.endpoint === endpoint && addressOf(this.current) === addressOf(failed)) {
-      this.current = next;
-    }
+    if (isSame(this.current, failed)) this.current = next;
     return next;
+  }
+
+  disprove(failed: Route): void {
+    if (this.proven && isSame(this.proven, failed)) this.proven = undefined;
   }
 
   #at(index: number): Route {
@@ -77,6 +81,10 @@ export class Routes {
     endpoint.lookedUpAt = this.settings.now();
     endpoint.lookUp = undefined;
   }
+}
+
+function isSame(one: Route, other: Route): boolean {
+  return one.endpoint === other.endpoint && addressOf(one) === addressOf(other);
 }
 
 function addressOf({ endpoint, address }: Route): string | undefined {

@@ -35,7 +35,7 @@ export class Stream {
   ) {}
 
   async *steps(signal: AbortSignal | undefined): AsyncGenerator<Step, void> {
-    const { settings, closed } = this.transport;
+    const { settings, closed, outage } = this.transport;
     const scope = new Scope(signal, closed);
     try {
       for (let warned = false; ; await sleep(jitter(200), scope)) {
@@ -51,6 +51,7 @@ export class Stream {
           else if (!isTemporary(error) && !mayPass) throw error;
           else if (!warned) settings.warn(`The watch ${this.path} goes on. ${messageOf(error)}`);
           warned = true;
+          await sleep(outage.pause(settings.now()), scope);
         }
       }
     } finally {
@@ -79,7 +80,7 @@ export class Stream {
       answer.raw.destroy();
     }
     if (signal.aborted) return;
-    transport.discardIdle();
+    transport.pool.distrust(answer.route, 0, transport.renewer.hasLeases);
     transport.routes.failOver(answer.route);
   }
 

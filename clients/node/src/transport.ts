@@ -1,26 +1,29 @@
-import { Agent as HttpAgent } from "node:http";
-import { Agent as HttpsAgent } from "node:https";
 import { KnownCluster } from "./cluster.js";
 import { closedError, messageOf } from "./errors.js";
+import { Outage } from "./outage.js";
+import { Pool } from "./pool.js";
+import { Renewer } from "./renewer.js";
 import { Routes } from "./routes.js";
 import type { Settings } from "./settings.js";
 import { Slots } from "./slots.js";
 
 const CALLS_MAX = 64;
 const POLLS_MAX = 128;
-// The timeout closes idle sockets, which do not keep the process alive.
-const POOL = { keepAlive: true, maxFreeSockets: CALLS_MAX, timeout: 30_000 };
+const NEW_POLLS_MAX = 64;
 
 /** The state that all calls of one client share. */
 export class Transport {
   readonly routes: Routes;
   readonly cluster = new KnownCluster();
-  readonly http = new HttpAgent(POOL);
-  readonly https = new HttpsAgent(POOL);
+  readonly pool: Pool;
+  readonly outage = new Outage();
+  readonly renewer: Renewer = new Renewer(this);
   // Each kind of request has its own slots, so a renewal never queues behind a call.
   readonly calls = new Slots(CALLS_MAX);
   readonly upkeep = new Slots(CALLS_MAX);
   readonly polls = new Slots(POLLS_MAX);
+  /** New waits have further slots, so that standbys do not slow a lock that changes hands often. */
+  readonly newPolls = new Slots(NEW_POLLS_MAX);
   /** The callers that wait for each path. */
   readonly lines = new Map<string, Slots>();
   /** The idle sources of idempotency keys. The cluster stores only the last answer of each. */
@@ -31,6 +34,7 @@ export class Transport {
 
   constructor(readonly settings: Settings) {
     this.routes = new Routes(settings);
+    this.pool = new Pool(settings.credentials);
     this.#credentialsReadAt = this.now();
   }
 
@@ -48,14 +52,8 @@ export class Transport {
     }
   }
 
-  discardIdle(): void {
-    for (const agent of [this.http, this.https]) {
-      for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
-    }
-  }
-
   close(): void {
     this.#open.abort(closedError("unknown"));
-    this.discardIdle();
+    this.pool.close();
   }
 }
