@@ -192,6 +192,7 @@ class Acquisition(Generic[G]):
             self._api.log.warning(message, self._target.subject(), str(error))
         self._was_unknown |= error.outcome == "unknown"
         pause = max(_RETRY_PAUSE, error.problem.get("retry_after_ms", 0) / 1000)
+        pause = max(pause, min(self._api.outage.next_pause(), left / 2))
         self._api.pause(min(pause, left), self._cancelled)
         return True
 

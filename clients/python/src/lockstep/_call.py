@@ -56,7 +56,8 @@ class Call:
         if request.needs_key:
             self._end = min(self._end, now + _KEYED_CALL_MAX)
         leader = transport.leader.get() if request.needs_leader else None
-        self._route = leader or transport.routes.current
+        proven = transport.routes.proven if request.purpose == "renewal" else None
+        self._route = leader or proven or transport.routes.current
         self._round: set[Route] = set()
         self._rounds = self._rate_refusals = 0
         self._rejected: set[Credentials] = set()
@@ -89,6 +90,8 @@ class Call:
                 self._refused(result, attempt.credentials)
             else:
                 self._served(attempt.credentials)
+                if not self._request.is_stream:
+                    self._transport.routes.proven = self._route
                 if self._request.method != "GET":
                     self._transport.written_at = self._clock()
                 return result
@@ -157,6 +160,9 @@ class Call:
     def _served(self, credentials: Credentials) -> None:
         self._transport.routes.succeeded(self._route)
         self._transport.credentials.accepted = credentials
+        # An overloaded node may serve nothing but renewals and releases.
+        if self._request.purpose == "call":
+            self._transport.outage.end()
 
     def _move_on(self, reason: str) -> None:
         failed = self._route
@@ -168,14 +174,24 @@ class Call:
             # The node is not at fault, so the other calls stay with their connections to it.
             self._route = self._transport.routes.after(failed)
         else:
+            if self._request.purpose == "renewal":
+                self._transport.routes.disprove(failed)
             self._route = self._transport.fail_over(failed, reason)
         if self._route in self._round:
             if set(self._failures.values()) == {UNTRUSTED}:
                 raise self._unavailable(UntrustedError)
             self._round.clear()
             self._rounds += 1
-            backoff = min(1.0, 0.025 * 2 ** min(self._rounds, 6))
-            self._pause(random.uniform(backoff / 2, backoff))
+            self._pause(self._backoff())
+
+    def _backoff(self) -> float:
+        """Returns the pause after a round. A long one leaves time for a last round."""
+        limit = min(1.0, 0.025 * 2 ** min(self._rounds, 6))
+        own = random.uniform(limit / 2, limit)
+        if self._request.purpose != "call" or self._request.single_attempt:
+            return own
+        room = max(1.0, self._end - self._clock() - 0.5)
+        return max(own, min(self._transport.outage.next_pause(), room))
 
     def _await_rate(self, problem: LockstepError) -> None:
         """Each node counts its own requests, so a change of nodes would evade the limit."""

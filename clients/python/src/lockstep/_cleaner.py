@@ -135,7 +135,7 @@ class Cleaner:
                 timeout=timeout,
                 after_close=True,
                 cancelled=lambda: self._is_late(job),
-                purpose="release",
+                purpose="cleanup",
             )
             return self._api.call(request).body
 

@@ -4,12 +4,13 @@ import http.client
 import math
 import socket
 import ssl
+import time
 from collections import deque
 from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any, TypeVar
 
-from ._channel import BROKEN, Channel, Interruption, NetworkError
+from ._channel import BROKEN, NO_SOCKET, Channel, Interruption, NetworkError
 from ._deadline import Deadline
 from ._request import Purpose
 from ._routes import Route
@@ -52,6 +53,8 @@ class Connection:
         assert route.address is not None
         self.route = route
         self.tls = tls
+        self.idle_since = 0.0
+        self.is_suspect = False  # It has outlived a failure only because renewals need it.
         self.check_line: Callable[[], None] = lambda: None
         self._response: http.client.HTTPResponse | None = None
         self._sockets = sockets
@@ -133,6 +136,14 @@ def _receive(read: Callable[[], T]) -> T:
     raise error
 
 
+def _close_if_idle(connection: Connection, idle: deque[Connection]) -> None:
+    try:
+        idle.remove(connection)
+    except ValueError:
+        return  # Another thread was faster.
+    connection.close()
+
+
 class ConnectionPool:
     """Keeps idle connections. It opens a new one if all are in use, so no call ever queues.
 
@@ -160,15 +171,24 @@ class ConnectionPool:
         self, route: Route, tls: ssl.SSLContext | None, deadline: Deadline, purpose: Purpose
     ) -> Connection:
         """A connection that was opened with other certificates is not used again."""
-        kept = 1 if purpose == "call" and self.keeps_last() else 0
+        kept = 1 if self._reserves_against(purpose) else 0
         while connection := self._pop(route, kept):
             if connection.tls is tls and connection.is_reusable():
                 return connection
             connection.close()
-        return Connection(self._sockets, route, tls, deadline, purpose)
+        try:
+            return Connection(self._sockets, route, tls, deadline, purpose)
+        except NetworkError as error:
+            if purpose != "cleanup" or str(error) != NO_SOCKET:
+                raise
+        return self.take(route, tls, deadline, "release")
 
     def give_back(self, connection: Connection) -> None:
         idle = self._idle.setdefault(connection.route, deque())
+        connection.idle_since, connection.is_suspect = time.monotonic(), False
+        for other in idle.copy():
+            if other.is_suspect:
+                _close_if_idle(other, idle)
         if len(idle) < _IDLE_MAX:
             idle.append(connection)
         else:
@@ -180,11 +200,29 @@ class ConnectionPool:
         self._closed = True
         self.discard_idle()
 
+    def distrust_idle(self, since: float, failed: Purpose) -> None:
+        """Closes the connections that have not responded since this monotonic time.
+
+        A NAT or balancer that has forgotten one connection has probably forgotten them all. A
+        failed call spares those of the renewals.
+        """
+        spares_last = self._reserves_against(failed)
+        for idle in self._idle.copy().values():
+            for position, connection in enumerate(reversed(idle.copy())):
+                if connection.idle_since > since:
+                    continue
+                if spares_last and position == 0:
+                    connection.is_suspect = True
+                else:
+                    _close_if_idle(connection, idle)
+
     def discard_idle(self) -> None:
-        """A NAT or balancer that has forgotten one connection has probably forgotten them all."""
         for route in self._idle.copy():
             while connection := self._pop(route):
                 connection.close()
+
+    def _reserves_against(self, purpose: Purpose) -> bool:
+        return purpose in ("call", "cleanup") and self.keeps_last()
 
     def _pop(self, route: Route, kept: int = 0) -> Connection | None:
         idle = self._idle.get(route)

@@ -1,5 +1,7 @@
 """Renews the leases and grants of a client."""
 
+import contextlib
+import time
 import weakref
 from dataclasses import dataclass, replace
 from functools import partial
@@ -97,6 +99,9 @@ class Renewer:
             elif not _is_releasing(entry):
                 self._renewals.pop(entry.timer, None)
         self._start_renewals(live, now)
+        # Behind a balancer, each new connection can lead to the same dead machine.
+        if len(self._api.settings.endpoints) == 1:
+            self._start_hedge(live, now)
 
     def entries(self) -> list[_Entry]:
         return list(self._renewals.copy().values())
@@ -120,6 +125,27 @@ class Renewer:
         for start in range(0, len(due), size):
             self._start(due[start : start + size])
 
+    def _start_hedge(self, entries: list[_Entry], now: float) -> None:
+        unanswered = [entry for entry in entries if entry.timer.begin_hedge(now)]
+        # Without bulk renewal, many hedges would take the threads of the renewals.
+        if 0 < len(unanswered) <= (_BULK_MAX if now >= self._bulk_allowed_at else 1):
+            self._senders.submit(partial(self._hedge, unanswered))
+
+    def _hedge(self, batch: list[_Entry]) -> None:
+        """Sends one request beside an unanswered renewal, which goes on and reports failures."""
+        is_single = len(batch) == 1
+        request = batch[0].renewal.request if is_single else _bulk_request(batch)
+        with contextlib.suppress(Exception):
+            # It needs a connection that has just worked, or a new one.
+            since = time.monotonic() - min(entry.timer.remaining() for entry in batch) / 6
+            self._api.connections.get().distrust_idle(since, "renewal")
+            response = self._send(replace(request, single_attempt=True), batch)
+            results = [response.body] if is_single else response.body["results"]
+            for entry, result in zip(batch, results, strict=True):
+                is_held = is_single or not entry.renewal.checks_grant or _confirms_grant(result)
+                if is_held and "expires_in_ms" in result:
+                    _record(entry, replace(response, body=result))
+
     def _start(self, batch: list[_Entry]) -> None:
         self._senders.submit(partial(self._renew, batch))
 
@@ -142,10 +168,8 @@ class Renewer:
             entry.timer.lose(error.message)
 
     def _renew_in_bulk(self, batch: list[_Entry]) -> None:
-        body = {"ids": [entry.renewal.lease_id for entry in batch]}
-        request = Request("POST", "/v1/leases:renew", body=body, repeatable=True)
         try:
-            response = self._send(request, batch)
+            response = self._send(_bulk_request(batch), batch)
         except LockstepError as error:
             if is_temporary(error):
                 raise
@@ -181,6 +205,11 @@ class Renewer:
 
         request = replace(request, timeout=limit, attempt_timeout=limit, cancelled=has_ended)
         return self._api.call(replace(request, purpose="renewal", after_close=True))
+
+
+def _bulk_request(batch: list[_Entry]) -> Request:
+    body = {"ids": [entry.renewal.lease_id for entry in batch]}
+    return Request("POST", "/v1/leases:renew", body=body, repeatable=True)
 
 
 def _record(entry: _Entry, renewed: Response) -> None:

@@ -9,7 +9,7 @@ from urllib.parse import quote, urlencode
 
 from ._encoding import Json, without_none
 
-Purpose = Literal["call", "renewal", "release"]
+Purpose = Literal["call", "renewal", "release", "cleanup"]
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,8 @@ class Request:
         awaits_credentials: after a 401, the call looks for new credentials until its timeout.
         cancelled: ends the call when it returns True.
         after_close: the call also runs on a closed client.
-        purpose: renewals and releases may use the reserved connections.
+        purpose: renewals and releases may use the reserved connections, and a clean-up only
+            if it gets no socket.
         is_stream: the caller reads the body of a successful response.
     """
 

@@ -29,7 +29,12 @@ class Route:
 
 
 class Routes:
-    """The routes of a client, in a ring. Calls begin at `current`."""
+    """The routes of a client, in a ring. Calls begin at `current`.
+
+    Attributes:
+        proven: has responded last, so it has a connection for renewals. Only their own failure
+            clears it.
+    """
 
     def __init__(self, endpoints: tuple[Endpoint, ...], log: Log) -> None:
         self._endpoints = list(dict.fromkeys(endpoints))
@@ -42,6 +47,7 @@ class Routes:
         }
         self._left: tuple[Route, str] | None = None
         self.current = Route(endpoints[0])
+        self.proven: Route | None = None
 
     def count(self) -> int:
         return sum(len(self._addresses(endpoint)) or 1 for endpoint in self._endpoints)
@@ -78,6 +84,10 @@ class Routes:
             self.current = following
             self._left = self._left or (failed, reason)
         return following
+
+    def disprove(self, failed: Route) -> None:
+        if (proven := self.proven) and self.is_same(proven, failed):
+            self.proven = None
 
     def succeeded(self, route: Route) -> None:
         """Logs a change only now, because an outage makes the calls go round and round."""

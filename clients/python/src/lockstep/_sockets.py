@@ -49,7 +49,7 @@ class Sockets:
         return sock
 
     def _use_spare(self, family: int, purpose: Purpose) -> socket.socket | None:
-        spare = self._spares.pop(purpose, None)
+        spare = self._spares.pop("release" if purpose == "cleanup" else purpose, None)
         if spare is None or spare.family == family:
             return spare
         spare.close()

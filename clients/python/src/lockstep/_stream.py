@@ -3,6 +3,7 @@
 import os
 import random
 import threading
+import time
 from abc import ABC, abstractmethod
 from typing import Any, Generic, TypeVar
 
@@ -111,7 +112,7 @@ class Stream(ABC, Generic[E]):
             if frame is None or "event" not in frame:
                 raise NetworkError(BROKEN)  # An intermediary has put its own text in the stream.
         except NetworkError as error:
-            self._api.connections.get().discard_idle()
+            self._api.connections.get().distrust_idle(time.monotonic(), "call")
             self._leave_node(str(error))
             self._pause()
             return []
@@ -128,6 +129,7 @@ class Stream(ABC, Generic[E]):
             if error.code == "user-quota-exceeded" and self._stays_over_quota():
                 raise
         self._pause()
+        self._api.pause(self._api.outage.next_pause(), self._is_closed)
         return []
 
     def _stays_over_quota(self) -> bool:

@@ -58,6 +58,7 @@ class LeaseTimer:
         self._lock = threading.RLock()
         self._state = GrantState.HELD
         self._renew_at: float | None = expiry.renew_at
+        self._asked_at = 0.0
         self._overdue_at = expiry.renew_at + expiry.ttl / 12
         self._renewal_failure = ""
         self._loss_reason = ""
@@ -150,12 +151,26 @@ class LeaseTimer:
             lead = self.expiry.ttl / 6 if early and not self._renewal_failure else 0
             if not self.is_due(now + lead):
                 return False
-            self._renew_at = None
+            self._renew_at, self._asked_at = None, now
             return True
+
+    def begin_hedge(self, now: float) -> bool:
+        """Returns whether an unanswered renewal needs a second request beside it.
+
+        That happens at most four times, between half of the TTL and the doubt.
+        """
+        expiry = self.expiry
+        if self._renew_at is not None or expiry.is_in_doubt(now):
+            return False
+        if now < max(expiry.deadline - expiry.ttl / 2, self._asked_at + expiry.ttl / 15):
+            return False
+        self._asked_at = now
+        return True
 
     def renewed(self, expiry: Expiry) -> None:
         with self._lock:
-            if not self.is_live():
+            is_overtaken = self._renew_at is not None and expiry.deadline < self.expiry.deadline
+            if not self.is_live() or is_overtaken:
                 return
             self.expiry = expiry
             self._renew_at = expiry.renew_at
@@ -172,6 +187,8 @@ class LeaseTimer:
     def renewal_failed(self, error: BaseException) -> None:
         with self._lock:
             self._has_failed = True
+            if self._renew_at is not None:
+                return  # A hedge has succeeded.
             self._renewal_failure = f" The last one failed: {error}"
             self._renew_at = self.clock() + min(1.0, self.remaining() / 50)
 

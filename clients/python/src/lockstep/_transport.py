@@ -12,6 +12,7 @@ from ._deadline import Deadline
 from ._errors import Outcome, cancelled, client_closed
 from ._leader_route import LeaderRoute
 from ._log import Log
+from ._outage import Outage
 from ._process import PerProcess
 from ._routes import Route, Routes
 from ._scope import current_scope
@@ -33,6 +34,7 @@ class Transport(ABC):
         self.written_at = -math.inf
         self.cluster = KnownCluster()
         self.routes = Routes(settings.endpoints, self.log)
+        self.outage = Outage(self.clock)
         self.leader = LeaderRoute(self.routes, self.clock, self.ask_if_leader)
         self.credentials = CredentialSource(settings, self.log)
         self.connections = PerProcess(ConnectionPool)

@@ -33,6 +33,7 @@ public final class Api implements AutoCloseable {
 
   final Log log;
   final Routes routes;
+  final Outage outage;
   final LeaderRoute leader;
   final Credentials credentials;
   final Cleanups cleanups;
@@ -47,6 +48,7 @@ public final class Api implements AutoCloseable {
     this.connections = new ConnectionPool(sockets, threads.timeouts);
     this.log = new Log(settings.logger(), threads.log);
     this.routes = new Routes(settings, log, threads.tasks);
+    this.outage = new Outage(settings.clock());
     this.leader = new LeaderRoute(this);
     this.credentials = new Credentials(settings, settings.sslContext(), log, threads.tasks);
     this.cleanups = new Cleanups(this);

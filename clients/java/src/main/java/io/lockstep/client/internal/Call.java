@@ -172,7 +172,9 @@ final class Call {
   }
 
   private <T> T attemptUntilTimeout(Reader<T> reader) throws InterruptedException {
-    route = request.needsLeader() ? api.leader.orCurrent() : api.routes.current();
+    boolean isRenewal = request.purpose == Sockets.Purpose.RENEWAL;
+    Route usual = isRenewal ? api.routes.forRenewal() : api.routes.current();
+    route = request.needsLeader() ? api.leader.orElse(usual) : usual;
     for (int round = 1; ; round++) {
       for (int attempts = 0; attempts < api.routes.count(); attempts++) {
         T result = callRoute(reader);
@@ -186,6 +188,9 @@ final class Call {
         if (lacksSocket) {
           break; // The node is not at fault, and renewals have their connection to it.
         }
+        if (isRenewal) {
+          api.routes.disprove(route);
+        }
         api.leader.forget(route);
         route = api.routes.failOver(route, failures.reason(route));
         if (maybeApplied && (request.retry == Retry.NEVER || request.retry == Retry.AT_MOST_ONCE)) {
@@ -195,8 +200,26 @@ final class Call {
       if (request.retry == Retry.NEVER || (failures.allUntrusted() && !authentication.renew())) {
         throw failure();
       }
-      long backoff = Math.min(1000, 25L << Math.min(round, 6)) * MILLISECOND;
-      pause(Math.min(ThreadLocalRandom.current().nextLong(backoff / 2, backoff), timeLeft()));
+      pause(Math.min(backoff(round), timeLeft()));
+    }
+  }
+
+  /** Returns the pause after a round. A long one leaves time for a last round. */
+  private long backoff(int round) {
+    long limit = Math.min(1000, 25L << Math.min(round, 6)) * MILLISECOND;
+    long own = ThreadLocalRandom.current().nextLong(limit / 2, limit);
+    if (request.purpose != Sockets.Purpose.CALL) {
+      return own;
+    }
+    long room = Math.max(1000 * MILLISECOND, timeLeft() - 500 * MILLISECOND);
+    return Math.max(own, Math.min(api.outage.nextPause(), room));
+  }
+
+  /** Renewals and releases end no outage, because an overloaded node may serve nothing else. */
+  private void served(Route by) {
+    api.routes.responded(by);
+    if (request.purpose == Sockets.Purpose.CALL) {
+      api.outage.end();
     }
   }
 
@@ -233,6 +256,7 @@ final class Call {
   private <T> @Nullable T attempt(Credentials.Used used, Reader<T> reader)
       throws InterruptedException {
     Attempt attempt = new Attempt(api, route, share, this::timeLeft);
+    long began = System.nanoTime();
     lacksSocket = false;
     try {
       ResponseStream stream = clusters.send(attempt, withRemainingWait(), headers, used);
@@ -249,7 +273,10 @@ final class Call {
             : Problems.toException(request, error);
       }
       T result = reader.read(stream, attempt.sentAt());
-      api.routes.responded(attempt.route());
+      served(attempt.route());
+      if (result instanceof Response) {
+        api.routes.prove(attempt.route());
+      }
       return result;
     } catch (IOException e) {
       maybeApplied |= attempt.wasSent();
@@ -258,7 +285,7 @@ final class Call {
       if (e instanceof SocketTimeoutException
           || (attempt.wasSent()
               && !(e instanceof ForeignResponse || e instanceof ClusterGuard.Replaced))) {
-        api.connections.closeIdle();
+        api.connections.distrustIdle(began, request.purpose);
       }
       return null;
     } catch (InterruptedException e) {
@@ -357,7 +384,7 @@ final class Call {
   }
 
   private LockstepException refusal(LockstepException problem) {
-    api.routes.responded(route);
+    served(route);
     Guard.reportRefusal(request.guardedGrants, problem);
     boolean stored =
         request.retry == Retry.KEYED

@@ -95,7 +95,7 @@ final class Cleanups {
   /** Like {@link #release}, but it waits only briefly, and it logs a failure. */
   void releaseOrLog(String subject, Request request) {
     try {
-      release(subject, () -> request.timeout(DELAY_MAX));
+      release(subject, () -> request.asOwnCleanup().timeout(DELAY_MAX));
     } catch (LockstepException e) {
       if (!canSucceedLater(e) && !LeaseClient.hasEnded(e)) {
         warnMayStayHeld(subject, e.getMessage());
@@ -184,7 +184,7 @@ final class Cleanups {
   private Response send(Request request) {
     Duration timeout = api.settings().timeout();
     return api.call(
-        request.asCleanup().timeout(timeout.compareTo(TURN_MAX) < 0 ? timeout : TURN_MAX));
+        request.asOwnCleanup().timeout(timeout.compareTo(TURN_MAX) < 0 ? timeout : TURN_MAX));
   }
 
   private void retry(Task task) {

@@ -47,6 +47,13 @@ final class Connection {
 
   final Route route;
   final @Nullable SSLContext tls;
+
+  /** The {@link System#nanoTime} of its last return to the pool. */
+  volatile long idleSince;
+
+  /** It has outlived a failure only because renewals need it. */
+  volatile boolean suspect;
+
   private final SocketChannel channel;
   private final Sockets sockets;
   private final Socket socket;

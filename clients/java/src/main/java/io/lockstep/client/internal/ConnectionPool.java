@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,11 +59,19 @@ final class ConnectionPool {
   Connection take(
       Route route, @Nullable SSLContext tls, Sockets.Purpose purpose, long connectBy, long readyBy)
       throws IOException, InterruptedException {
-    Connection reused = takeIdle(route, tls, keepsOne && purpose == Sockets.Purpose.CALL, readyBy);
+    Connection reused = takeIdle(route, tls, reservesAgainst(purpose), readyBy);
     if (reused != null) {
       return reused;
     }
-    Connection connection = new Connection(route, tls, openSocket(purpose), sockets);
+    Connection connection;
+    try {
+      connection = new Connection(route, tls, openSocket(purpose), sockets);
+    } catch (Sockets.Exhausted e) {
+      if (purpose != Sockets.Purpose.CLEANUP) {
+        throw e;
+      }
+      return take(route, tls, Sockets.Purpose.RELEASE, connectBy, readyBy);
+    }
     connection.closeAt(connectBy);
     open.add(connection);
     try {
@@ -77,6 +86,10 @@ final class ConnectionPool {
     } catch (IOException e) {
       throw connection.failed(e);
     }
+  }
+
+  private boolean reservesAgainst(Sockets.Purpose purpose) {
+    return keepsOne && (purpose == Sockets.Purpose.CALL || purpose == Sockets.Purpose.CLEANUP);
   }
 
   /** Returns whether a thread checks the deadlines. */
@@ -127,7 +140,17 @@ final class ConnectionPool {
 
   /** Takes back a connection that has no open request. */
   void giveBack(Connection connection) {
-    connection.closeAt(System.nanoTime() + IDLE_MAX);
+    connection.idleSince = System.nanoTime();
+    connection.suspect = false;
+    connection.closeAt(connection.idleSince + IDLE_MAX);
+    for (Connection other : idle) {
+      if (other.route.equals(connection.route)) {
+        if (other.suspect) {
+          closeIfIdle(other);
+        }
+        break; // Only the first one of a route can be suspect.
+      }
+    }
     idle.addFirst(connection);
     if (closed) {
       closeIdle();
@@ -135,9 +158,31 @@ final class ConnectionPool {
   }
 
   /**
-   * Closes the idle connections to all endpoints. A balancer or NAT that has forgotten one
-   * connection has usually forgotten all, and each of them would cost an attempt.
+   * Closes the idle connections to all endpoints, unless they have responded since this {@link
+   * System#nanoTime}. A balancer or NAT that has forgotten one connection has usually forgotten
+   * all, and each of them would cost an attempt. A failed call spares those of the renewals.
    */
+  void distrustIdle(long since, Sockets.Purpose failed) {
+    Set<Route> seen = new HashSet<>();
+    for (Connection connection : idle) {
+      boolean reserved = seen.add(connection.route) && reservesAgainst(failed);
+      if (connection.idleSince - since > 0) {
+        continue;
+      }
+      if (reserved) {
+        connection.suspect = true;
+      } else {
+        closeIfIdle(connection);
+      }
+    }
+  }
+
+  private void closeIfIdle(Connection connection) {
+    if (idle.remove(connection)) {
+      connection.close();
+    }
+  }
+
   void closeIdle() {
     for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
       connection.close();

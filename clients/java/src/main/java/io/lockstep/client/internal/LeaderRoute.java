@@ -40,10 +40,10 @@ final class LeaderRoute {
     this.searchAllowedAt = new AtomicLong(clock.nanos());
   }
 
-  /** Returns the leader's route if it is known, or else the client's current one. */
-  Route orCurrent() {
+  /** Returns the leader's route if it is known, or else the given one. */
+  Route orElse(Route other) {
     Route known = route.get();
-    return known == null ? api.routes.current() : known;
+    return known == null ? other : known;
   }
 
   /** Stops using this route for the leader. Another route stays. */

@@ -38,6 +38,7 @@ final class LeaseTimer {
   private @Nullable Long holdEnd;
   private volatile boolean overdue;
   private boolean renewing;
+  private long askedAt;
   private @Nullable String renewalFailure;
   private volatile @Nullable Handle handle;
 
@@ -196,6 +197,22 @@ final class LeaseTimer {
           long lead = early && renewalFailure == null ? expiry.ttl() / 6 : 0;
           boolean begins = isLive() && !renewing && now + lead - renewAt >= 0;
           renewing |= begins;
+          askedAt = begins ? now : askedAt;
+          return begins;
+        });
+  }
+
+  /**
+   * Returns whether an unanswered renewal needs a second request beside it. That happens at most
+   * four times, between half of the TTL and the doubt.
+   */
+  boolean beginHedge(long now) {
+    return readAt(
+        now,
+        () -> {
+          boolean late = expiry.deadline() - now <= expiry.ttl() / 2 && !expiry.isInDoubt(now);
+          boolean begins = isLive() && renewing && late && now - askedAt >= expiry.ttl() / 15;
+          askedAt = begins ? now : askedAt;
           return begins;
         });
   }
@@ -203,7 +220,8 @@ final class LeaseTimer {
   void renewed(Expiry next) {
     change(
         () -> {
-          if (!isLive()) {
+          boolean overtaken = !renewing && next.deadline() - expiry.deadline() < 0;
+          if (!isLive() || overtaken) {
             return;
           }
           renewing = false;
@@ -221,6 +239,9 @@ final class LeaseTimer {
   void renewalFailed(String reason) {
     change(
         () -> {
+          if (!renewing) {
+            return; // A hedge has succeeded.
+          }
           long now = clock.nanos();
           renewing = false;
           renewalFailure = reason;

@@ -37,6 +37,10 @@ final class Renewer {
       return grant != null && grant.kind() == Kind.SHARD;
     }
 
+    boolean isConfirmedBy(Json bulkResult) {
+      return !canOutliveGrant() || isWorker() || confirmsGrant(bulkResult);
+    }
+
     /** A worker may own no shard, so only the list of lost grants shows its end. */
     void renewed(Json result, long sentAt) {
       if (isWorker() && !result.list("lost").isEmpty()) {
@@ -131,10 +135,19 @@ final class Renewer {
     api.connections.keepOne(!entries.isEmpty());
     api.threads.catchUp();
     idle.deleteUnusable(now);
+    boolean bulk = now - bulkAllowedAt >= 0;
+    // Behind a balancer, each new connection can lead to the same dead machine.
+    if (api.settings().endpoints().size() == 1) {
+      List<Entry> unanswered =
+          entries.values().stream().filter(e -> e.timer.beginHedge(now)).toList();
+      // Without bulk renewal, many hedges would take the threads of the renewals.
+      if (!unanswered.isEmpty() && unanswered.size() <= (bulk ? BULK_MAX : 1)) {
+        api.threads.renewals.execute(() -> hedge(unanswered));
+      }
+    }
     if (entries.keySet().stream().noneMatch(timer -> timer.isDue(now))) {
       return;
     }
-    boolean bulk = now - bulkAllowedAt >= 0;
     List<Entry> due = new ArrayList<>();
     for (Entry entry : entries.values()) {
       if (entry.timer.beginRenewal(now, bulk)) {
@@ -173,9 +186,7 @@ final class Renewer {
       return;
     }
     try {
-      Request request =
-          entry.grant == null ? LeaseClient.renewal(entry.lease) : entry.grant.renewal();
-      Response response = send(request.asRenewal(outlastsClient(entry)), remaining);
+      Response response = send(singleRequest(entry), remaining);
       entry.renewed(response.json(), response.sentAt());
     } catch (LockstepException e) {
       if (LeaseClient.hasEnded(e)) {
@@ -199,12 +210,8 @@ final class Renewer {
     if (batch.isEmpty()) {
       return;
     }
-    Json body = Json.object().put("ids", batch.stream().map(Entry::lease).toList());
-    Request request =
-        Request.post("/v1/leases:renew").body(body).retry(ApiRequest.Retry.REPEATABLE);
-    request.asRenewal(batch.stream().anyMatch(this::outlastsClient));
     try {
-      Response response = send(request, Collections.min(times));
+      Response response = send(bulkRequest(batch), Collections.min(times));
       List<Json> results = response.json().list("results");
       for (int i = 0; i < batch.size(); i++) {
         apply(batch.get(i), i < results.size() ? results.get(i) : Json.NULL, response.sentAt());
@@ -220,13 +227,51 @@ final class Renewer {
     }
   }
 
+  /** Sends one request beside an unanswered renewal. Only its success counts. */
+  private void hedge(List<Entry> batch) {
+    Duration remaining = Collections.min(batch.stream().map(e -> e.timer.remaining()).toList());
+    if (remaining.isZero()) {
+      return;
+    }
+    // It needs a connection that has just worked, or a new one.
+    api.connections.distrustIdle(
+        System.nanoTime() - remaining.toNanos() / 6, Sockets.Purpose.RENEWAL);
+    boolean single = batch.size() == 1;
+    Request request = single ? singleRequest(batch.get(0)) : bulkRequest(batch);
+    try {
+      Response response = send(request.retry(ApiRequest.Retry.NEVER), remaining);
+      List<Json> results = single ? List.of(response.json()) : response.json().list("results");
+      for (int i = 0; i < Math.min(batch.size(), results.size()); i++) {
+        Json result = results.get(i);
+        if (result.has("expires_in_ms") && (single || batch.get(i).isConfirmedBy(result))) {
+          batch.get(i).renewed(result, response.sentAt());
+        }
+      }
+    } catch (LockstepException ignored) {
+      // The renewal itself goes on, and reports failures.
+    }
+  }
+
+  private Request singleRequest(Entry entry) {
+    Request request =
+        entry.grant == null ? LeaseClient.renewal(entry.lease) : entry.grant.renewal();
+    return request.asRenewal(outlastsClient(entry));
+  }
+
+  private Request bulkRequest(List<Entry> batch) {
+    return Request.post("/v1/leases:renew")
+        .body(Json.object().put("ids", batch.stream().map(Entry::lease).toList()))
+        .retry(ApiRequest.Retry.REPEATABLE)
+        .asRenewal(batch.stream().anyMatch(this::outlastsClient));
+  }
+
   private void apply(Entry entry, Json result, long sentAt) {
     long status = result.number("status", 200);
     if (status == 404 || status == 410) {
       entry.timer.lose("its lease has ended.");
     } else if (!result.has("expires_in_ms")) {
       renewSingly(entry);
-    } else if (!entry.canOutliveGrant() || entry.isWorker() || confirmsGrant(result)) {
+    } else if (entry.isConfirmedBy(result)) {
       entry.renewed(result, sentAt);
     } else {
       if (!result.has("lost")) {

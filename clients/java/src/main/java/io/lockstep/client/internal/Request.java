@@ -194,7 +194,13 @@ public final class Request implements ApiRequest {
   /** Like {@link #asRelease}, and lets the client send the request also after it is closed. */
   Request asCleanup() {
     this.afterClose = true;
-    return asRelease();
+    return purpose == Sockets.Purpose.CLEANUP ? this : asRelease();
+  }
+
+  /** Like {@link #asCleanup}, but leaves the renewals their connection. */
+  Request asOwnCleanup() {
+    this.purpose = Sockets.Purpose.CLEANUP;
+    return asCleanup();
   }
 
   /** Lets the request use the reserve for releases. */

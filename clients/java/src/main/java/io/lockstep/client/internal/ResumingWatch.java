@@ -109,6 +109,9 @@ final class ResumingWatch implements ApiWatch {
         api.log.warn("A watch cannot connect, and keeps trying. " + e.getMessage());
       }
       pauseBriefly();
+      if (!closed) {
+        api.pause(Duration.ofNanos(api.outage.nextPause()));
+      }
     }
   }
 
@@ -178,7 +181,7 @@ final class ResumingWatch implements ApiWatch {
       line = current.readLine(SILENCE_MAX);
     } catch (IOException e) {
       if (!closed) {
-        api.connections.closeIdle();
+        api.connections.distrustIdle(System.nanoTime(), Sockets.Purpose.CALL);
       }
       line = null;
     }

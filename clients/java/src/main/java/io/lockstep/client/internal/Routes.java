@@ -20,6 +20,9 @@ final class Routes {
   /** The first failure since the current route last responded. */
   private final AtomicReference<@Nullable Failure> unreported = new AtomicReference<>();
 
+  /** Has responded last, so it has a connection for renewals. Only their own failure clears it. */
+  private final AtomicReference<@Nullable Route> proven = new AtomicReference<>();
+
   private record Failure(Route route, String reason) {}
 
   Routes(Settings settings, Log log, Workers threads) {
@@ -32,6 +35,22 @@ final class Routes {
 
   Route current() {
     return current.get();
+  }
+
+  Route forRenewal() {
+    Route known = proven.get();
+    return known == null ? current() : known;
+  }
+
+  void prove(Route route) {
+    proven.set(route);
+  }
+
+  void disprove(Route failed) {
+    Route known = proven.get();
+    if (known != null && known.updated().equals(failed.updated())) {
+      proven.compareAndSet(known, null);
+    }
   }
 
   /** Starts the first look-up of each endpoint, so that a later failover does not need the DNS. */

@@ -13,7 +13,9 @@ final class Sockets {
   enum Purpose {
     CALL,
     RENEWAL,
-    RELEASE
+    RELEASE,
+    /** Shares the spare of releases, and takes the connection of renewals only without it. */
+    CLEANUP
   }
 
   /** The process has no socket for an attempt. That is no fault of the node. */
@@ -56,7 +58,7 @@ final class Sockets {
       refill();
       return resources.openSocket(unix);
     } catch (IOException e) {
-      SocketChannel spare = spares.remove(purpose);
+      SocketChannel spare = spares.remove(purpose == Purpose.CLEANUP ? Purpose.RELEASE : purpose);
       if (spare == null) {
         throw new Exhausted(e);
       }

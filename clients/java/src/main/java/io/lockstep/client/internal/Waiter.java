@@ -122,7 +122,8 @@ final class Waiter {
     } else if (!Failures.isTemporary(failure) || left() <= 0) {
       throw failure;
     }
-    api.pause(RETRY_PAUSE);
+    long ofOutage = Math.min(api.outage.nextPause(), left() / 2);
+    api.pause(Duration.ofNanos(Math.max(RETRY_PAUSE.toNanos(), ofOutage)));
   }
 
   /** The lease may have been revoked, or the client's user may have changed. */
