@@ -67,6 +67,9 @@ record NetworkSteps(FaultProxy proxy, JsonNode step) {
     require(step.has("count") || !requests.isEmpty(), "no request matches");
     int count = requests.size();
     require(step.path("count").asInt(count) == count, count + " requests match");
+    require(count <= step.path("at_most").asInt(count), count + " requests match");
+    long used = requests.stream().map(request -> request.connection).distinct().count();
+    require(step.path("connections").asLong(used) == used, "they used " + used + " connections");
     for (ProxiedRequest request : requests) {
       for (var header : step.path("headers").properties()) {
         require(

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 /** A request that has reached the proxy. */
 final class ProxiedRequest {
   final int node;
+  final ProxyConnection connection;
 
   /** The time at which the proxy forgot the request's connection, or 0 if it had not. */
   final long forgottenMs;
@@ -20,9 +21,10 @@ final class ProxiedRequest {
   private volatile long answeredMs;
   private volatile int status;
 
-  private ProxiedRequest(int node, long forgottenMs, HttpHead head, byte[] body) {
+  private ProxiedRequest(int node, ProxyConnection connection, HttpHead head, byte[] body) {
     this.node = node;
-    this.forgottenMs = forgottenMs;
+    this.connection = connection;
+    this.forgottenMs = connection.forgottenMs();
     this.head = head;
     this.body = body;
   }
@@ -31,7 +33,7 @@ final class ProxiedRequest {
       throws IOException {
     HttpHead head = HttpHead.read(in);
     int length = head.header("Content-Length").map(Integer::parseInt).orElse(0);
-    return new ProxiedRequest(node, connection.forgottenMs(), head, in.readNBytes(length));
+    return new ProxiedRequest(node, connection, head, in.readNBytes(length));
   }
 
   /** Sends the request so that the node closes the connection after its answer. */

@@ -70,6 +70,19 @@ public record Scenario(String name, Content content) {
     return scenarios;
   }
 
+  /** Returns a step {@code repeat} times, with the number of each copy for {@code ${i}}. */
+  static List<ObjectNode> copies(ObjectNode step) throws IOException {
+    if (!step.has("repeat")) {
+      return List.of(step);
+    }
+    List<ObjectNode> copies = new ArrayList<>();
+    for (int i = 0; i < step.required("repeat").asInt(); i++) {
+      String text = step.toString().replace("${i}", Integer.toString(i));
+      copies.add(JSON.readValue(text, ObjectNode.class).remove(List.of("repeat")));
+    }
+    return copies;
+  }
+
   private static Scenario read(Path file, String name, String kind) throws IOException {
     String text = Files.readString(file).replace("${name}", name).replace("${kind}", kind);
     try {

@@ -38,7 +38,9 @@ final class ScenarioRun implements AutoCloseable {
       for (ObjectNode step : scenario.content().steps) {
         place = "step " + ++number + " " + step;
         if (parts.includes(step)) {
-          perform(step);
+          for (ObjectNode copy : Scenario.copies(step)) {
+            perform(copy);
+          }
         }
       }
       place = "after the last step";
