@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"log"
 	"os"
-	"runtime/debug"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -37,13 +36,11 @@ func main() {
 	addresses := flag.String("addresses", "", "HOST:PORT of each node, with commas")
 	certificates := flag.String("certs", "", "the folder of `lockstep certs user`")
 	flag.Parse()
-	// Collections would pause all clients together, which separate machines do not do.
-	debug.SetGCPercent(400)
 	f := &fleet{addresses: strings.Split(*addresses, ","), certificates: *certificates}
 	run := map[string]func(int){
 		"go":        f.runLibrary,
-		"grpc":      func(number int) { f.runSimple(number, &etcdLease{}) },
-		"zookeeper": func(number int) { f.runSimple(number, &zooKeeperSession{}) },
+		"grpc":      func(int) { f.runSimple(&etcdLease{}) },
+		"zookeeper": func(int) { f.runSimple(&zooKeeperSession{}) },
 	}[*kind]
 	if run == nil || *addresses == "" {
 		log.Fatal("give -addresses, and -kind with go, grpc or zookeeper")

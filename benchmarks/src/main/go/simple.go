@@ -20,6 +20,7 @@ const (
 	connectTimeout = 5 * time.Second
 	requestTimeout = 3 * time.Second
 	retryPauseMax  = 500 * time.Millisecond
+	outagePauseMax = 3 * time.Second // once the holder has had to stop
 )
 
 var errExpired = errors.New("the lease has ended")
@@ -35,15 +36,16 @@ type protocol interface {
 	answer() error
 }
 
-// A simpleClient stands for the clients of etcd and ZooKeeper. Like them, it begins at any node,
+// A simpleClient stands for the clients of etcd and ZooKeeper. Like them, it has its own order of the nodes,
 // reconnects as soon as its connection ends, and does not resume TLS sessions.
 type simpleClient struct {
 	fleet    *fleet
 	protocol protocol
 	doubt    *time.Timer // stops the holder
+	doubtAt  time.Time
 }
 
-func (f *fleet) runSimple(number int, p protocol) {
+func (f *fleet) runSimple(p protocol) {
 	file := func(name string) string { return filepath.Join(f.certificates, name) }
 	config := &tls.Config{
 		Certificates: []tls.Certificate{must(tls.LoadX509KeyPair(file("tls.crt"), file("tls.key")))},
@@ -52,15 +54,19 @@ func (f *fleet) runSimple(number int, p protocol) {
 	}
 	config.RootCAs.AppendCertsFromPEM(must(os.ReadFile(file("ca.crt"))))
 	c := &simpleClient{fleet: f, protocol: p}
-	for node := number; ; node++ {
-		connection, err := tls.DialWithDialer(&net.Dialer{Timeout: connectTimeout}, "tcp", f.addresses[node%len(f.addresses)], config)
+	for order, i := rand.Perm(len(f.addresses)), 0; ; i++ {
+		connection, err := tls.DialWithDialer(&net.Dialer{Timeout: connectTimeout}, "tcp", f.addresses[order[i%len(order)]], config)
 		if err == nil && errors.Is(c.renewOn(connection), errExpired) && c.doubt != nil {
 			if c.doubt.Stop() {
 				c.doubt.Reset(0)
 			}
 			c.doubt = nil
 		}
-		time.Sleep(rand.N(retryPauseMax))
+		if time.Now().Before(c.doubtAt) {
+			time.Sleep(rand.N(retryPauseMax))
+		} else {
+			time.Sleep(rand.N(outagePauseMax))
+		}
 	}
 }
 
@@ -91,6 +97,7 @@ func (c *simpleClient) renewOn(connection net.Conn) error {
 }
 
 func (c *simpleClient) holdUntil(doubt time.Time) {
+	c.doubtAt = doubt
 	if c.doubt != nil && c.doubt.Stop() {
 		c.doubt.Reset(time.Until(doubt))
 		return

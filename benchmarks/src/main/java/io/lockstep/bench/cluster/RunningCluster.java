@@ -44,6 +44,7 @@ public final class RunningCluster implements AutoCloseable {
       Vertx.vertx(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(1));
   private final Context loop = vertx.getOrCreateContext();
   private final Path directory;
+  private long pollMillis = POLL_MILLIS;
 
   private RunningCluster(Cluster cluster, NodeProcesses.Launcher launcher, Path directory) {
     this.cluster = cluster;
@@ -97,7 +98,7 @@ public final class RunningCluster implements AutoCloseable {
         if (System.nanoTime() - begin > READY_NANOS_MAX) {
           throw new IOException(cluster.product() + " is not ready after five minutes");
         }
-        pause(POLL_MILLIS);
+        pause(pollMillis);
       }
     }
     double seconds = (System.nanoTime() - begin) / 1e9;
@@ -123,6 +124,11 @@ public final class RunningCluster implements AutoCloseable {
     } catch (CompletionException notReady) {
       return false;
     }
+  }
+
+  /** For runs that do not time a start. Frequent probes with TLS would slow the nodes. */
+  public void probeRarely() {
+    pollMillis = 10 * POLL_MILLIS;
   }
 
   public void pause(long millis) {

@@ -39,6 +39,8 @@ public final class FleetRun {
   private final FleetClients clients;
   private final int size;
   private final Consumer<String> out;
+
+  /** The memory of one node before the clients came. */
   private final long emptyKibibytes;
 
   private FleetRun(RunningCluster running, FleetClients clients, int size, Consumer<String> out) {
@@ -46,7 +48,7 @@ public final class FleetRun {
     this.clients = clients;
     this.size = size;
     this.out = out;
-    this.emptyKibibytes = running.nodes.memoryKibibytes().sum();
+    this.emptyKibibytes = running.nodes.memoryKibibytes().sum() / running.cluster.nodes();
   }
 
   /** Omits the remaining events if the fleet does not recover from one. */
@@ -62,6 +64,7 @@ public final class FleetRun {
     out.accept("| --- ".repeat(8) + "|");
     try (RunningCluster running =
         RunningCluster.create(secure.cluster(), secure.launcher(), data)) {
+      running.probeRarely();
       running.restart();
       running.fill(0, ClusterClient.KEYS);
       try (FleetClients clients =
@@ -136,7 +139,7 @@ public final class FleetRun {
             cores,
             (after.clientSeconds - before.clientSeconds) / seconds,
             cores * 1e6 / size,
-            Math.max(0, running.nodes.memoryKibibytes().sum() - emptyKibibytes) / size));
+            running.nodes.memoryKibibytes().map(used -> used - emptyKibibytes).sum() / size));
     return holders == size;
   }
 
