@@ -26,10 +26,19 @@ import java.util.function.Supplier;
  * <p>A renewal is proposed at once if no entry with renewals is in flight. Otherwise it waits until
  * those entries have an outcome, for at most {@code renewalWindowMillis}. All waiting renewals then
  * share one entry. A renewal never waits if its lease might expire meanwhile.
+ *
+ * <p>Thousands of quiet clients renew too rarely to meet in this way. So under such a {@link
+ * RenewalLoad}, renewals with seconds to spare wait for the whole window.
  */
 final class RenewalBatcher {
   /** Requests share an entry up to this total size. A larger request has an entry of its own. */
   static final int BATCH_BYTES_MAX = 256 << 10;
+
+  /** A lease with more time left can spare the window. */
+  private static final long SPARE_MILLIS = 5_000;
+
+  /** A request with more renewals is worth an entry of its own. */
+  private static final int WAITING_RENEWALS_MAX = 16;
 
   /** Detects the renewals that cannot wait. */
   interface ExpiryCheck {
@@ -47,6 +56,7 @@ final class RenewalBatcher {
   private final ExpiryCheck expiry;
   private final CoordinatorOptions options;
   private final String principal;
+  private final RenewalLoad load;
   private List<PendingRenewal> batch = new ArrayList<>();
 
   /** The number of renewals in the batch; a command may contain several. */
@@ -54,6 +64,9 @@ final class RenewalBatcher {
 
   /** The total size of the batch's requests. The entry that they share is no larger. */
   private int bytes;
+
+  /** Whether all requests of the batch can wait for the whole window. */
+  private boolean waitsForWindow;
 
   /** The number of proposed entries that have no outcome yet. */
   private int entriesInFlight;
@@ -71,6 +84,7 @@ final class RenewalBatcher {
     this.expiry = expiry;
     this.options = options;
     this.principal = principal;
+    this.load = new RenewalLoad(clock.nanoTime());
   }
 
   /**
@@ -110,21 +124,37 @@ final class RenewalBatcher {
     if (count + more > options.renewalsMax() || bytes + moreBytes > BATCH_BYTES_MAX) {
       flush();
     }
+    load.arrived(clock.nanoTime());
+    waitsForWindow =
+        (batch.isEmpty() || waitsForWindow)
+            && load.isWorthWaiting()
+            && hasTimeToSpare(pending.renew());
     batch.add(pending);
     count += more;
     bytes += moreBytes;
-    if (entriesInFlight == 0 || count >= options.renewalsMax() || isUrgent(pending.renew())) {
+    boolean isDue = !waitsForWindow && (entriesInFlight == 0 || isUrgent(pending.renew()));
+    if (isDue || count >= options.renewalsMax()) {
       flush();
     } else if (batch.size() == 1) {
       long number = batchNumber;
+      long windowNanos = TimeUnit.MILLISECONDS.toNanos(options.renewalWindowMillis());
       service.executeAfter(
-          TimeUnit.MILLISECONDS.toNanos(options.renewalWindowMillis()),
+          windowNanos,
           () -> {
             if (batchNumber == number) {
+              load.waitEnded(clock.nanoTime(), windowNanos);
               flush();
             }
           });
     }
+  }
+
+  /** The poll of a ticket never has, because it may bring a grant. */
+  private boolean hasTimeToSpare(Renew renew) {
+    return renew.renewals().size() <= WAITING_RENEWALS_MAX
+        && renew.renewals().stream()
+            .noneMatch(
+                one -> one instanceof Renewal.OfTicket || expiry.endsWithin(one, SPARE_MILLIS));
   }
 
   private boolean isUrgent(Renew renew) {
@@ -162,7 +192,7 @@ final class RenewalBatcher {
 
   private void entryCompleted() {
     entriesInFlight--;
-    if (entriesInFlight == 0 && !batch.isEmpty()) {
+    if (entriesInFlight == 0 && !batch.isEmpty() && !waitsForWindow) {
       flush();
     }
   }
