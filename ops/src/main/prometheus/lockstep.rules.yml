@@ -122,6 +122,24 @@ groups:
           summary: "{{ $labels.instance }} refuses clients, because too many connections are open"
           runbook: docs/how-to/respond-to-alerts.md#lockstepconnectionsrefused
 
+      - alert: LockstepHandshakeStorm
+        expr: rate(lockstep_tls_handshakes_abandoned_total[2m]) > 1 or min_over_time(lockstep_tls_handshakes_waiting[1m]) >= 100
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Clients connect to {{ $labels.instance }} faster than it computes their TLS handshakes"
+          runbook: docs/how-to/respond-to-alerts.md#lockstephandshakestorm
+
+      - alert: LockstepClientsUneven
+        expr: (lockstep_http_connections > 1000) > on (job) group_left 2 * avg by (job) (lockstep_http_connections)
+        for: 20m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} connections, more than twice its share"
+          runbook: docs/how-to/respond-to-alerts.md#lockstepclientsuneven
+
       - alert: LockstepThreadStalled
         expr: increase(lockstep_thread_stalls_total[15m]) > 0
         labels:

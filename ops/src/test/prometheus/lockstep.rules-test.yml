@@ -28,6 +28,11 @@ tests:
       - { series: 'lockstep_thread_stalls_total{job="a", instance="n1", thread="apply"}', values: '0 1x59' }
       - { series: 'lockstep_http_requests_seconds_count{job="a", instance="n1", route="other", status="429"}', values: '0 1 1x58' }
       - { series: 'lockstep_http_requests_seconds_count{job="a", instance="n1", route="PUT /v1/kv", status="429"}', values: '0+300x60' }
+      - { series: 'lockstep_tls_handshakes_abandoned_total{job="a", instance="n1"}', values: '0 900x59' }
+      - { series: 'lockstep_tls_handshakes_waiting{job="a", instance="n1"}', values: '0 900 0x58' }
+      - { series: 'lockstep_http_connections{job="a", instance="n1"}', values: '900x60' }
+      - { series: 'lockstep_http_connections{job="a", instance="n2"}', values: '0x60' }
+      - { series: 'lockstep_http_connections{job="a", instance="n3"}', values: '0x60' }
     promql_expr_test:
       - { expr: 'count(ALERTS) or vector(0)', eval_time: 25m, exp_samples: [ { value: 0 } ] }
 
@@ -54,6 +59,11 @@ tests:
       - { series: 'lockstep_storage_damages_total{job="a", instance="n1"}', values: '2x60' }
       - { series: 'lockstep_thread_stalls_total{job="a", instance="n1", thread="apply"}', values: '0+1x60' }
       - { series: 'lockstep_http_requests_seconds_count{job="a", instance="n1", route="other", status="429"}', values: '0+30x60' }
+      - { series: 'lockstep_tls_handshakes_abandoned_total{job="a", instance="n1"}', values: '0+300x60' }
+      - { series: 'lockstep_tls_handshakes_waiting{job="a", instance="n2"}', values: '500x60' }
+      - { series: 'lockstep_http_connections{job="a", instance="n1"}', values: '6000x60' }
+      - { series: 'lockstep_http_connections{job="a", instance="n2"}', values: '1100x60' }
+      - { series: 'lockstep_http_connections{job="a", instance="n3"}', values: '0x60' }
     alert_rule_test:
       - { alertname: LockstepNoLeader, eval_time: 1m, exp_alerts: [] }
     promql_expr_test:
@@ -73,6 +83,9 @@ tests:
           - { labels: '{alertname="LockstepStateUndecided", job="a", instance="n2", severity="critical"}', value: 1 }
           - { labels: '{alertname="LockstepStorageDamaged", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepConnectionsRefused", job="a", instance="n1", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepHandshakeStorm", job="a", instance="n1", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepHandshakeStorm", job="a", instance="n2", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepClientsUneven", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepThreadStalled", job="a", instance="n1", severity="warning"}', value: 1 }
 
   - name: no node answers at all

@@ -9,6 +9,7 @@ import io.lockstep.http.dispatch.RecoveryGate;
 import io.lockstep.http.dispatch.RequestDispatcher;
 import io.lockstep.http.resource.ProblemsResource;
 import io.lockstep.http.resource.Router;
+import io.lockstep.http.server.GradualStop;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.ServerContext;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -169,29 +171,41 @@ final class HttpServerVerticle implements Deployable {
     return runAndAwait(HttpLoop::beginClosing, HttpLoop::isDrained);
   }
 
+  /** Sends all clients to other nodes within {@code millis}. Callable from any thread. */
+  Future<Void> stopGradually(long millis) {
+    return runAndAwait(
+        httpLoop -> {
+          GradualStop stop = httpLoop.stopGradually(parts.nodeInfo().nanoTime(), millis);
+          return () -> stop.advance(parts.nodeInfo().nanoTime());
+        });
+  }
+
   /** Completes when the clients of HTTP/2 know that this node stops. Callable from any thread. */
   Future<Void> announceStop() {
     return runAndAwait(HttpLoop::announceStop, HttpLoop::isStopAcknowledged);
   }
 
   private Future<Void> runAndAwait(Consumer<HttpLoop> step, Predicate<HttpLoop> isDone) {
+    return runAndAwait(
+        httpLoop -> {
+          step.accept(httpLoop);
+          return () -> isDone.test(httpLoop);
+        });
+  }
+
+  /** Runs {@code step} on the loop, and polls the condition that it returns. */
+  private Future<Void> runAndAwait(Function<HttpLoop, BooleanSupplier> step) {
     HttpLoop httpLoop = loop;
     if (httpLoop == null) {
       return Future.succeededFuture();
     }
     Promise<Void> done = Promise.promise();
-    httpLoop
-        .context()
-        .runOnContext(
-            nothing -> {
-              step.accept(httpLoop);
-              poll(httpLoop, isDone, done);
-            });
+    httpLoop.context().runOnContext(_ -> poll(httpLoop, step.apply(httpLoop), done));
     return done.future();
   }
 
-  private static void poll(HttpLoop httpLoop, Predicate<HttpLoop> isDone, Promise<Void> done) {
-    if (isDone.test(httpLoop)) {
+  private static void poll(HttpLoop httpLoop, BooleanSupplier isDone, Promise<Void> done) {
+    if (isDone.getAsBoolean()) {
       done.complete();
     } else {
       httpLoop.context().owner().setTimer(DRAIN_POLL_MILLIS, timer -> poll(httpLoop, isDone, done));

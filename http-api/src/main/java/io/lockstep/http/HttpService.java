@@ -12,6 +12,7 @@ import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.AccessControl;
 import io.lockstep.http.server.AccessOptions;
 import io.lockstep.http.server.ClusterDirectory;
+import io.lockstep.http.server.GradualStop;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.NodeQuotas;
@@ -20,7 +21,10 @@ import io.lockstep.http.server.RequestListener;
 import io.lockstep.http.server.RequestMemory;
 import io.lockstep.http.server.RetainedStateLimit;
 import io.lockstep.http.server.ServerContext;
+import io.lockstep.http.tls.ClientPortTls;
+import io.lockstep.http.tls.HandshakeCounts;
 import io.lockstep.raft.MemberInfo;
+import io.lockstep.service.ClientLoad;
 import io.lockstep.service.Coordinator;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -166,6 +170,7 @@ public final class HttpService {
         .map(
             id -> {
               deployments.add(id);
+              coordinator.reports().reportClients(this::load);
               return verticles.get(0).actualPort();
             });
   }
@@ -222,6 +227,27 @@ public final class HttpService {
   }
 
   /**
+   * Prepares {@link #close} on a node with many clients: refuses new connections, and ends the open
+   * ones a few at a time. Completes at once if the clients are few, or have no other node.
+   */
+  public Future<Void> handOverClients() {
+    coordinator.reports().reportClients(() -> null);
+    long millis = GradualStop.millisFor(limits.connections().count());
+    if (millis == 0 || coordinator.status().membership().isLone(coordinator.self())) {
+      return Future.succeededFuture();
+    }
+    LOG.info("sends its clients to the other nodes within {} ms", millis);
+    return refuseConnections()
+        .transform(
+            _ -> Future.all(verticles.stream().map(one -> one.stopGradually(millis)).toList()))
+        .mapEmpty();
+  }
+
+  private Future<?> refuseConnections() {
+    return Future.join(verticles.stream().map(HttpServerVerticle::refuseConnections).toList());
+  }
+
+  /**
    * Stops within a few seconds. It first refuses new connections: a browser retries a refused
    * connection, but never a request that got a response such as 503. Next it sends the clients of
    * HTTP/2 to other nodes. Then it ends watches with a goodbye message, ends the waits for locks,
@@ -235,7 +261,7 @@ public final class HttpService {
 
   /** As {@link #close()}, with another time in place of {@link #ANNOUNCE_MILLIS_MAX}. */
   Future<Void> close(long announceMillisMax) {
-    return Future.join(verticles.stream().map(HttpServerVerticle::refuseConnections).toList())
+    return refuseConnections()
         .transform(refused -> onAllLoops(HttpServerVerticle::announceStop, announceMillisMax))
         .compose(announced -> drain())
         .compose(drained -> Future.join(deployments.stream().map(vertx::undeploy).toList()))
@@ -286,6 +312,17 @@ public final class HttpService {
   /** This node's counts for the quotas of prefixes and users. */
   public NodeQuotas quotas() {
     return accessControl.quotas();
+  }
+
+  /** The TLS handshakes of all protocols. */
+  public HandshakeCounts handshakes() {
+    ClientPortTls tls = parts.tls();
+    return tls == null ? new HandshakeCounts() : tls.counts();
+  }
+
+  private ClientLoad load() {
+    long waiting = Math.max(0, handshakes().waiting().sum()); // The sum is no atomic snapshot.
+    return new ClientLoad(limits.connections().count(), watches.get(), waiting);
   }
 
   /** The current numbers of connections, watches and unsent bytes. */

@@ -56,4 +56,9 @@ record RunningNode(Coordinator coordinator, ClusterDirectory directory) implemen
   public boolean hasLostLeader() {
     return coordinator.hasLostLeader();
   }
+
+  @Override
+  public @Nullable String takeMove() {
+    return coordinator.reports().balance().takeMove();
+  }
 }

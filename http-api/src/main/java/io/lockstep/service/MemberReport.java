@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone empty if it has none, and if its version of Lockstep does not report this
  * @param commit the commit of its program; empty if it is unknown or not reported
  * @param predecessorMembers the members of a replaced cluster that try to connect to it
+ * @param clients null while it starts or stops, and if its version does not report this
  */
 public record MemberReport(
     int levelMax,
@@ -52,7 +53,8 @@ public record MemberReport(
     String commit,
     List<PredecessorMember> predecessorMembers,
     Bottlenecks bottlenecks,
-    ClientPorts ports) {
+    ClientPorts ports,
+    @Nullable ClientLoad clients) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -118,7 +120,8 @@ public record MemberReport(
   }
 
   /** Creates this node's own report. */
-  static MemberReport of(CoordinatorParts parts, RaftStatus status, long nowNanos) {
+  static MemberReport of(
+      CoordinatorParts parts, RaftStatus status, @Nullable ClientLoad clients, long nowNanos) {
     HostInfo host = parts.host();
     @Nullable TlsIdentity tls = host.tls().get();
     return new MemberReport(
@@ -139,7 +142,8 @@ public record MemberReport(
         host.commit(),
         parts.transport().predecessorMembers(),
         Bottlenecks.of(parts, status.membership().members()),
-        host.ports());
+        host.ports(),
+        clients);
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -178,6 +182,10 @@ public record MemberReport(
     }
     bottlenecks.write(out);
     ports.write(out);
+    out.bool(clients != null);
+    if (clients != null) {
+      clients.write(out);
+    }
     return out.toBytes();
   }
 
@@ -199,7 +207,8 @@ public record MemberReport(
         in.remaining() > 0 ? in.text() : "",
         in.remaining() > 0 ? predecessorMembers(in) : List.of(),
         in.remaining() > 0 ? Bottlenecks.read(in) : Bottlenecks.NONE,
-        in.remaining() > 0 ? ClientPorts.read(in) : ClientPorts.NONE);
+        in.remaining() > 0 ? ClientPorts.read(in) : ClientPorts.NONE,
+        in.remaining() > 0 && in.bool() ? ClientLoad.read(in) : null);
   }
 
   private static List<PredecessorMember> predecessorMembers(ByteReader in) {

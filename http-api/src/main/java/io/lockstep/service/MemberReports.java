@@ -8,8 +8,11 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,9 @@ public final class MemberReports {
   private final ConcurrentHashMap<NodeId, Long> sentAtNanos = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<NodeId, Received> received = new ConcurrentHashMap<>();
 
+  private final ClientBalance balance = new ClientBalance();
+  private volatile Supplier<@Nullable ClientLoad> clients = () -> null;
+
   /**
    * A received report.
    *
@@ -37,6 +43,11 @@ public final class MemberReports {
    * @param commitIndex the commit index of this node when the report arrived
    */
   private record Received(MemberReport report, long atNanos, boolean connected, long commitIndex) {
+    boolean isServing(long nowNanos) {
+      long stalenessNanos = TimeUnit.MILLISECONDS.toNanos(report.stalenessMillis());
+      return isCurrent(nowNanos) && stalenessNanos >= 0 && stalenessNanos < PERIOD_NANOS;
+    }
+
     boolean isCurrent(long nowNanos) {
       return connected && nowNanos - atNanos < CURRENT_NANOS;
     }
@@ -65,8 +76,33 @@ public final class MemberReports {
     this.parts = parts;
   }
 
+  /** Sets the source of {@link MemberReport#clients}. It is called on any thread. */
+  public void reportClients(Supplier<@Nullable ClientLoad> source) {
+    clients = source;
+  }
+
+  public ClientBalance balance() {
+    return balance;
+  }
+
+  private void updateBalance(RaftStatus status, long nowNanos) {
+    SortedMap<NodeId, ClientLoad> others = new TreeMap<>();
+    for (NodeId voter : status.membership().voters()) {
+      Received last = received.get(voter);
+      ClientLoad load = last == null || !last.isServing(nowNanos) ? null : last.report().clients();
+      if (load != null) {
+        others.put(voter, load);
+      }
+    }
+    ClientLoad own = clients.get();
+    // The clients of an observer have chosen it to spare the voters, or because it is near.
+    boolean isVoter = status.membership().voters().contains(parts.self());
+    balance.update(own == null || !isVoter ? 0 : own.connections(), others, nowNanos);
+  }
+
   /** Sends the reports that are due. A member gets its first one as soon as it is connected. */
   void sendDue(RaftStatus status, long nowNanos) {
+    updateBalance(status, nowNanos);
     @Nullable Bytes report = null;
     for (NodeId member : status.membership().members()) {
       Long sentAt = sentAtNanos.get(member);
@@ -77,7 +113,9 @@ public final class MemberReports {
         report =
             ServiceCodec.encode(
                 new ServiceMessage.Report(
-                    parts.startNumber(), 0, MemberReport.of(parts, status, nowNanos)));
+                    parts.startNumber(),
+                    0,
+                    MemberReport.of(parts, status, clients.get(), nowNanos)));
       }
       if (parts.transport().sendService(member, report)) {
         sentAtNanos.put(member, nowNanos);
@@ -124,7 +162,9 @@ public final class MemberReports {
     RaftStatus status = parts.raft().status();
     if (member.equals(parts.self())) {
       return new Known(
-          MemberReport.of(parts, status, now), 0, status.commitIndex() - status.appliedIndex());
+          MemberReport.of(parts, status, clients.get(), now),
+          0,
+          status.commitIndex() - status.appliedIndex());
     }
     Received last = received.get(member);
     if (last == null || isFromEarlierConnection(member, last)) {

@@ -93,6 +93,7 @@ class ClusterLevelTest {
         "",
         List.of(),
         Bottlenecks.NONE,
-        ClientPorts.NONE);
+        ClientPorts.NONE,
+        null);
   }
 }

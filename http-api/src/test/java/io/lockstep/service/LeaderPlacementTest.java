@@ -50,7 +50,8 @@ class LeaderPlacementTest {
             "",
             List.of(),
             Bottlenecks.NONE,
-            ClientPorts.NONE),
+            ClientPorts.NONE,
+            null),
         age,
         0);
   }

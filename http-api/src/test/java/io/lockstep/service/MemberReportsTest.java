@@ -75,7 +75,8 @@ class MemberReportsTest {
         commit,
         List.of(replaced),
         Bottlenecks.NONE,
-        ClientPorts.NONE);
+        ClientPorts.NONE,
+        null);
   }
 
   private void arrive(MemberReport report) {

@@ -46,6 +46,7 @@ final class PortListener {
     this.tls = tls;
     this.handshakes = new Handshakes(httpLoop, tls);
     this.sessions = LoopSessions.start(parts, loop);
+    httpLoop.onGradualStop(sessions::endings);
     httpLoop.onClosing(sessions::stop);
     httpLoop.closeAfter(sessions::isEmpty);
   }

@@ -48,6 +48,9 @@ final class OpenCalls {
     if (requiresLeader && (call.isStream() ? hasLostLeader(now) : !hasLeader())) {
       throw new EtcdException(NO_LEADER);
     }
+    if (call.isStream()) {
+      call.exchange().onDismissal(() -> call.abort(STOPPED));
+    }
     if (call.isStream() || timeoutNanos != GrpcTimeout.NONE_NANOS) {
       entries.put(call, new Entry(call, now + timeoutNanos, requiresLeader && call.isStream()));
     }

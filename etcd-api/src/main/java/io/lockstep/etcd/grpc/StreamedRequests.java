@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.lockstep.etcd.EtcdError;
 import io.lockstep.etcd.EtcdException;
 import io.lockstep.etcd.RequestStream;
+import io.lockstep.etcd.proto.WatchRequest;
 import io.lockstep.http.connection.BodyListener;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.RequestMemory;
@@ -25,6 +26,9 @@ final class StreamedRequests implements BodyListener {
   private boolean paused;
   private boolean stepScheduled;
 
+  /** After the failure of a node, thousands of watches resume at once. Renewals pass them. */
+  private boolean defersFirstStep;
+
   /** Whether the body has ended, and the receiver does not know that yet. */
   private boolean endPending;
 
@@ -33,12 +37,18 @@ final class StreamedRequests implements BodyListener {
     this.exchange = call.exchange();
     this.empty = empty;
     this.receiver = receiver;
+    this.defersFirstStep = empty instanceof WatchRequest;
   }
 
   @Override
   public void chunk(Buffer chunk) {
     frames.add(chunk.getBytes());
-    exchange.run(this::step);
+    if (defersFirstStep) {
+      defersFirstStep = false;
+      scheduleStep();
+    } else {
+      exchange.run(this::step);
+    }
   }
 
   @Override

@@ -3,11 +3,13 @@ package io.lockstep.http.cluster;
 import io.lockstep.raft.FullLink;
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.Bottlenecks;
+import io.lockstep.service.ClientLoad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
-/** Names the slow disk and the full links of a member. */
+/** Names the slow disk, the full links and the waiting handshakes of a member. */
 final class BottleneckWarnings {
   private static final long SLOW_FORCE_MILLIS = 500;
 
@@ -41,5 +43,16 @@ final class BottleneckWarnings {
               link.delayMillis()));
     }
     return warnings;
+  }
+
+  static List<String> ofClients(NodeId member, @Nullable ClientLoad load, long reportAgeMillis) {
+    if (load == null || !load.hasHandshakeStorm() || reportAgeMillis > REPORT_MILLIS_MAX) {
+      return List.of();
+    }
+    return List.of(
+        load.handshakesWaiting()
+            + " clients wait for a TLS handshake with "
+            + member.text()
+            + ". If this lasts, find the clients that do not keep their connections open.");
   }
 }

@@ -153,6 +153,8 @@ public final class ClusterResource {
         zones.put(member, known.report().zone());
         bottlenecks.addAll(
             BottleneckWarnings.of(member, known.report().bottlenecks(), known.ageMillis()));
+        bottlenecks.addAll(
+            BottleneckWarnings.ofClients(member, known.report().clients(), known.ageMillis()));
       }
     }
     Instant now = Instant.ofEpochMilli(coordinator.wallMillis());

@@ -1,6 +1,7 @@
 package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.service.ClientLoad;
 import io.lockstep.service.MemberReport;
 import io.lockstep.service.MemberReports;
 import java.time.Instant;
@@ -39,6 +40,12 @@ final class ReportFields {
       json.field("disk_free_bytes", report.diskFreeBytes());
     }
     json.field("disk_short", report.diskShort());
+    ClientLoad clients = report.clients();
+    if (clients != null) {
+      json.field("connections", clients.connections())
+          .field("watches", clients.watches())
+          .field("handshakes_waiting", clients.handshakesWaiting());
+    }
     if (report.certificateExpiresSeconds() >= 0) {
       Instant expires = Instant.ofEpochSecond(report.certificateExpiresSeconds());
       json.field("certificate_expires", expires.toString());

@@ -66,6 +66,10 @@ public final class Handshakes {
       connected.run();
       return;
     }
+    if (loop.stopAnnounced()) {
+      close(channel);
+      return;
+    }
     if (open.size() == openMax) {
       close(open.firstEntry().getKey());
     }
@@ -85,7 +89,8 @@ public final class Handshakes {
                     context
                         .pipeline()
                         .addAfter(context.name(), null, new HandshakeListener(loop, address, done))
-                        .addAfter(context.name(), null, portTls.newHandler(context.alloc()));
+                        .addAfter(
+                            context.name(), null, new WaitingHandshake(loop, portTls, address));
                   } else {
                     done.run();
                   }

@@ -81,6 +81,12 @@ public final class RequestDispatcher {
     this.preparation = preparation;
     this.handshakes = new Handshakes(loop, parts.tls());
     AccessControl access = parts.access();
+    loop.handshakes()
+        .holdFleetWhile(
+            () ->
+                access == null
+                    || !parts.recovery().isDone()
+                    || parts.nodeInfo().leader().equals("none"));
     if (access != null) {
       loop.onSweep(nowNanos -> recheck(access));
     }
@@ -176,7 +182,7 @@ public final class RequestDispatcher {
     Exchange exchange = connection.begin(request, parts);
     preparation.accept(exchange);
     cors.addHeaders(exchange);
-    if (connection.limitReached() > 0 || loop.closing()) {
+    if (connection.limitReached() > 0 || connection.isClosing()) {
       exchange.closeAfterAnswer();
     }
     RequestDefect defect = request.defect();
@@ -190,9 +196,9 @@ public final class RequestDispatcher {
           Problem.of(
               ProblemCode.HTTPS_REQUIRED,
               "this port speaks TLS: begin the URL with https://, and send a client certificate"));
-    } else if (loop.closing() && wantsEvents(exchange)) {
+    } else if (connection.isClosing() && wantsEvents(exchange)) {
       exchange.cut();
-    } else if (loop.closing()) {
+    } else if (connection.isClosing()) {
       exchange.problem(
           Problem.of(ProblemCode.SHUTTING_DOWN, "this node is stopping").retryAfter(retryMillis()));
     } else {

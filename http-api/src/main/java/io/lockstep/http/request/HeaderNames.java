@@ -48,6 +48,12 @@ public final class HeaderNames {
               + " Idempotency-Replayed, Lockstep-Revision, Lockstep-Leader, Lockstep-Node,"
               + " Lockstep-Cluster, Lockstep-Epoch, Lockstep-Consistency, Lockstep-Staleness-Ms");
 
+  /** A client sends this while it would follow {@link #MOVE}. */
+  public static final CharSequence MOVABLE = HttpHeaders.createOptimized("Lockstep-Movable");
+
+  /** Names nodes that have far fewer clients than this one. */
+  public static final CharSequence MOVE = HttpHeaders.createOptimized("Lockstep-Move");
+
   public static final CharSequence TRUE = HttpHeaders.createOptimized("true");
 
   private HeaderNames() {}

@@ -23,6 +23,8 @@ public final class Connection {
   private long idleSinceNanos;
   private boolean sawRequest;
   private boolean closeWhenIdle;
+  private boolean dismissed;
+  private boolean closed;
   private @Nullable ClientIdentity identity;
 
   /** The streams, if the client speaks HTTP/2. */
@@ -76,6 +78,7 @@ public final class Connection {
 
   /** Called when the connection has closed. Cancels its open requests. */
   public void closed() {
+    closed = true;
     loop.removeConnection(this);
     List.copyOf(exchanges).forEach(this::cancel);
   }
@@ -111,6 +114,21 @@ public final class Connection {
     if (http2 != null) {
       http2.announceStop();
     }
+  }
+
+  /** Sends the client to another node before this one stops. Only its streams end early. */
+  void dismiss() {
+    if (!closed) {
+      dismissed = true;
+      announceStop();
+      List.copyOf(exchanges).forEach(Exchange::dismiss);
+      closeWhenIdle();
+    }
+  }
+
+  /** Whether new requests are refused. After a GOAWAY, those under way are still served. */
+  public boolean isClosing() {
+    return loop.closing() || dismissed && http2 == null;
   }
 
   boolean awaitsStopAcknowledgment() {

@@ -53,6 +53,7 @@ public final class Exchange {
   private long timeoutDelayNanos;
   private long commitMillis;
   private @Nullable Runnable onDisconnect;
+  private @Nullable Runnable onDismissal;
 
   Exchange(RequestChannel channel, Connection connection, HttpLoop loop, ServerContext parts) {
     this.channel = channel;
@@ -304,6 +305,21 @@ public final class Exchange {
               .withOutcome(RequestOutcome.UNKNOWN));
     } finally {
       loop.swapRequest(outer);
+    }
+  }
+
+  /** Sets the action that ends this stream when a stopping node sends its client elsewhere. */
+  public void onDismissal(Runnable action) {
+    onDismissal = action;
+  }
+
+  void renewed() {
+    loop.renewed(connection);
+  }
+
+  void dismiss() {
+    if (!over && onDismissal != null) {
+      run(onDismissal);
     }
   }
 

@@ -12,9 +12,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,8 @@ public final class HttpLoop {
   private final LongWork longWork = new LongWork(System::nanoTime, this::inNextTurn);
   private final FairSteps<Object> fairSteps = new FairSteps<>(System::nanoTime, this::inNextTurn);
   private final FairSteps<Object> bodySteps = new FairSteps<>(System::nanoTime, this::inNextTurn);
+  private final HandshakeQueue handshakes =
+      new HandshakeQueue(System::nanoTime, step -> inNextTurn(() -> attempt("a handshake", step)));
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Set<BodyReader> bodies = new LinkedHashSet<>();
   private final Set<ResponseStream> streams = new LinkedHashSet<>();
@@ -56,8 +61,10 @@ public final class HttpLoop {
       new StepwiseWalk<>(() -> streams, this::later);
   private final List<LongConsumer> sweeps = new ArrayList<>();
   private final List<Runnable> closings = new ArrayList<>();
+  private final List<Supplier<List<Runnable>>> otherConnections = new ArrayList<>();
   private final List<BooleanSupplier> closeConditions = new ArrayList<>();
   private final UnsentLimit unsent;
+  private @Nullable GradualStop gradualStop;
   private boolean stopAnnounced;
   private boolean closing;
 
@@ -167,6 +174,28 @@ public final class HttpLoop {
     closings.add(action);
   }
 
+  /** Adds another protocol to {@link #stopGradually}. Each action ends one of its connections. */
+  public void onGradualStop(Supplier<List<Runnable>> endings) {
+    otherConnections.add(endings);
+  }
+
+  /** Begins to send the clients to other nodes. Each is served until its turn. */
+  public GradualStop stopGradually(long nowNanos, long millis) {
+    stopAnnounced = true;
+    SequencedMap<Object, Runnable> endings = new LinkedHashMap<>();
+    connections.forEach(connection -> endings.put(connection, connection::dismiss));
+    otherConnections.forEach(protocol -> protocol.get().forEach(one -> endings.put(one, one)));
+    endings.replaceAll((_, ending) -> () -> attempt("ending a connection", ending));
+    gradualStop = new GradualStop(endings, nowNanos, millis);
+    return gradualStop;
+  }
+
+  void renewed(Connection connection) {
+    if (gradualStop != null) {
+      gradualStop.renewed(connection);
+    }
+  }
+
   /** Tells the clients of HTTP/2 that this node will stop. Their requests are still served. */
   public void announceStop() {
     stopAnnounced = true;
@@ -210,6 +239,7 @@ public final class HttpLoop {
   /** Enforces the timeouts of requests and connections. Called a few times per second. */
   public void sweep(long nowNanos) {
     sweptNanos = nowNanos;
+    handshakes.schedule();
     fairSteps.sweep();
     bodySteps.sweep();
     // A walk can outlast this sweep, so its steps use the time of the latest one.
@@ -285,6 +315,10 @@ public final class HttpLoop {
   /** The time of the last sweep, which is precise enough for rate-limiting the log. */
   public long sweptNanos() {
     return sweptNanos;
+  }
+
+  public HandshakeQueue handshakes() {
+    return handshakes;
   }
 
   FairSteps<Object> fairSteps() {

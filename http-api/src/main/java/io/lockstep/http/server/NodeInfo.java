@@ -21,6 +21,11 @@ public interface NodeInfo {
     return false;
   }
 
+  /** The nodes to which one client should move; null if it should stay. */
+  default @Nullable String takeMove() {
+    return null;
+  }
+
   /** The id of the cluster; null while the node has not found its cluster. */
   @Nullable String cluster();
 

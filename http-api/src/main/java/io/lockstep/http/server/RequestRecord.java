@@ -106,6 +106,9 @@ public final class RequestRecord {
             result.result() instanceof Result.TxnDone ? exchange.access().lastCommand() : null,
             result);
     exchange.quota().applied(result);
+    if (result.result() instanceof Result.Renewed) {
+      exchange.renewed();
+    }
   }
 
   /** The result of the request's last command; null if there is none. */

@@ -82,6 +82,7 @@ public final class Response {
       return;
     }
     closeIfCutOff(status);
+    askToMove(status);
     setHeaders(revision, contentType);
     channel.send(status, body);
     exchange.complete(status);
@@ -94,6 +95,7 @@ public final class Response {
     if (problemDelegate == null) {
       channel.putHeader(HeaderNames.ACCEL_BUFFERING, HeaderNames.NO);
     }
+    askToMove(status);
     channel.begin(status);
   }
 
@@ -168,6 +170,14 @@ public final class Response {
     }
     CharSequence contentType = format == null ? HeaderNames.PROBLEM_JSON : HeaderNames.JSON;
     send(status, revision, contentType, endLine(json));
+  }
+
+  private void askToMove(int status) {
+    boolean mayAsk = status < 300 && "true".equalsIgnoreCase(channel.header(HeaderNames.MOVABLE));
+    String targets = mayAsk ? node.takeMove() : null;
+    if (targets != null) {
+      channel.putHeader(HeaderNames.MOVE, targets);
+    }
   }
 
   /** Behind a load balancer, only a new connection takes the retry to another node. */

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBeh
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -19,6 +20,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.Arrays;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -39,6 +41,7 @@ public final class ClientPortTls {
   private final Vertx vertx;
   private final Certificates certificates;
   private final WorkerExecutor handshakes;
+  private final HandshakeCounts counts = new HandshakeCounts();
   private volatile Loaded loaded;
 
   /**
@@ -71,16 +74,16 @@ public final class ClientPortTls {
     }
   }
 
-  /** Creates the TLS handler of a new connection. */
-  public SslHandler newHandler(ByteBufAllocator allocator) {
-    SslHandler handler = loaded.context().newHandler(allocator, this::compute);
+  /** Creates the TLS handler of a new connection. {@code steps} must call {@link #compute}. */
+  public SslHandler newHandler(ByteBufAllocator allocator, Executor steps) {
+    SslHandler handler = loaded.context().newHandler(allocator, steps);
     // The class Handshakes closes each connection whose handshake takes too long.
     handler.setHandshakeTimeoutMillis(0);
     return handler;
   }
 
   /** Runs a step of a handshake on a worker thread. */
-  private void compute(Runnable step) {
+  public void compute(Runnable step) {
     var _ =
         handshakes.executeBlocking(
             () -> {
@@ -88,6 +91,10 @@ public final class ClientPortTls {
               return step;
             },
             false);
+  }
+
+  public HandshakeCounts counts() {
+    return counts;
   }
 
   /** Identifies the client of a connection by its certificate. */
@@ -127,8 +134,11 @@ public final class ClientPortTls {
               trustManagerOf(cluster),
               clients == null || clients.authorities().isEmpty() ? null : trustManagerOf(clients),
               Clock.systemUTC());
+      // Without the cache, BoringSSL would get the key and the chain as PEM in each handshake.
+      var keys =
+          new OpenSslCachingX509KeyManagerFactory(server.keyCert().getKeyManagerFactory(vertx));
       SslContext context =
-          SslContextBuilder.forServer(server.keyCert().getKeyManagerFactory(vertx))
+          SslContextBuilder.forServer(keys)
               .sslProvider(TlsProvider.of(server.engine(certificates.cluster().engine())))
               .protocols("TLSv1.3", "TLSv1.2")
               .clientAuth(ClientAuth.OPTIONAL)

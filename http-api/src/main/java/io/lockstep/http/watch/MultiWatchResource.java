@@ -63,28 +63,26 @@ public final class MultiWatchResource {
     if (!coordinator.mayServe()) {
       throw new ProblemException(Problems.of(RequestRefusal.DIVERGED));
     }
-    exchange.body(
-        body -> {
-          exchange.varies(HeaderNames.ACCEPT);
-          List<Requested> requests = parse(JsonBody.parse(body));
-          exchange.serverContext().requestMemory().moveToWatches(exchange);
-          List<Need> needs =
-              requests.stream().map(request -> Needs.of(request.selection())).toList();
-          if (requests.stream().allMatch(request -> request.from() > 0)) {
-            whenAllowed(
-                exchange,
-                needs.iterator(),
-                () -> open(exchange, format, coordinator.view(), requests));
-          } else {
-            reads.readOwn(
-                exchange,
-                new Consistency.Linearizable(),
-                (x, view) -> {
-                  needs.forEach(need -> x.access().require(view, new AccessCheck.ForNeed(need)));
-                  open(x, format, view, requests);
-                });
-          }
-        });
+    exchange.body(body -> exchange.runFairly(() -> begin(exchange, format, body)));
+  }
+
+  private void begin(Exchange exchange, WatchFormat format, Bytes body) {
+    exchange.varies(HeaderNames.ACCEPT);
+    List<Requested> requests = parse(JsonBody.parse(body));
+    exchange.serverContext().requestMemory().moveToWatches(exchange);
+    List<Need> needs = requests.stream().map(request -> Needs.of(request.selection())).toList();
+    if (requests.stream().allMatch(request -> request.from() > 0)) {
+      whenAllowed(
+          exchange, needs.iterator(), () -> open(exchange, format, coordinator.view(), requests));
+    } else {
+      reads.readOwn(
+          exchange,
+          new Consistency.Linearizable(),
+          (x, view) -> {
+            needs.forEach(need -> x.access().require(view, new AccessCheck.ForNeed(need)));
+            open(x, format, view, requests);
+          });
+    }
   }
 
   /**

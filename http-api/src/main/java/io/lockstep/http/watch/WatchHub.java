@@ -9,6 +9,7 @@ import io.lockstep.service.Coordinator;
 import io.lockstep.service.LocalState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
@@ -94,7 +95,8 @@ public final class WatchHub {
       long after,
       @Nullable WatchInitialState state) {
     exchange.quota().openWatches(1);
-    open(new HttpWatchOutput(exchange), format, selection, after, state);
+    endAtDismissal(
+        exchange, List.of(start(new HttpWatchOutput(exchange), format, selection, after, state)));
   }
 
   /** Opens a watch that sends the changes after revision {@code after} to {@code output}. */
@@ -104,10 +106,36 @@ public final class WatchHub {
       Selection selection,
       long after,
       @Nullable WatchInitialState state) {
+    start(output, format, selection, after, state);
+  }
+
+  private WatchStream start(
+      WatchOutput output,
+      WatchFormat format,
+      Selection selection,
+      long after,
+      @Nullable WatchInitialState state) {
     WatchStream stream = new WatchStream(this, output, format, selection, after, state, null);
     progressStreams.add(stream);
     sendingState.add(stream);
     stream.start(register(stream));
+    return stream;
+  }
+
+  private void endAtDismissal(Exchange exchange, List<? extends Watcher> ofRequest) {
+    exchange.onDismissal(
+        () -> {
+          Iterator<? extends Watcher> rest = ofRequest.iterator();
+          inSteps(
+              () -> {
+                Watcher watcher = rest.next();
+                if (watchers.contains(watcher)) {
+                  remove(watcher);
+                  watcher.stopping(position());
+                }
+                return rest.hasNext();
+              });
+        });
   }
 
   /**
@@ -137,6 +165,7 @@ public final class WatchHub {
     sendingState.addAll(streams);
     group.begin(streams, revision, isCurrent() ? completeUntil : -1);
     streams.forEach(stream -> stream.start(register(stream)));
+    endAtDismissal(exchange, streams);
   }
 
   /**
@@ -167,6 +196,7 @@ public final class WatchHub {
     LongPoll poll = new LongPoll(this, exchange, selection, after, ending);
     register(poll);
     poll.start(waitMillis);
+    endAtDismissal(exchange, List.of(poll));
   }
 
   /** Adds a watcher. Returns the current state. */

@@ -44,8 +44,13 @@ public final class WatchResource {
     this.hub = hub;
   }
 
+  /** After the failure of a node, thousands of watches resume at once. Renewals pass them. */
   public void serve(Exchange exchange) {
     exchange.refuseBody();
+    exchange.runFairly(() -> open(exchange));
+  }
+
+  private void open(Exchange exchange) {
     if (!coordinator.mayServe()) {
       throw new ProblemException(Problems.of(RequestRefusal.DIVERGED));
     }

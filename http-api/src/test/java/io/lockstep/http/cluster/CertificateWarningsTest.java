@@ -56,7 +56,8 @@ class CertificateWarningsTest {
         "",
         List.of(),
         Bottlenecks.NONE,
-        ClientPorts.NONE);
+        ClientPorts.NONE,
+        null);
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

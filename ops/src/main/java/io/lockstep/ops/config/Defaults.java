@@ -51,6 +51,7 @@ public final class Defaults implements IDefaultValueProvider {
           "LOCKSTEP_HEAP",
           "LOCKSTEP_HOME",
           "LOCKSTEP_JAVA_OPTS",
+          "LOCKSTEP_KEEP_ORDER",
           "LOCKSTEP_LOG_LEVEL",
           "LOCKSTEP_VERSION");
 

@@ -1,6 +1,7 @@
 package io.lockstep.ops.node;
 
 import io.lockstep.http.HttpService;
+import io.lockstep.http.server.GradualStop;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
@@ -25,6 +26,7 @@ public final class NodeProcess {
   private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
   private static final long POLL_MILLIS = 10;
   private static final long TRANSFER_MILLIS_MAX = 1_500;
+  private static final long HAND_OVER_MILLIS_MAX = GradualStop.MILLIS_MAX + 500;
   private static final long CLOSE_MILLIS_MAX = 1_500;
   private static final Duration AUDIT_WAIT_MAX = Duration.ofMillis(500);
 
@@ -165,7 +167,8 @@ public final class NodeProcess {
 
   /**
    * Transfers leadership, ends open requests, and closes the log. The time limits of these steps
-   * add up to six seconds. Then waits up to half a second until the audit log is written.
+   * add up to six seconds. Many clients take up to five more. Then waits up to half a second until
+   * the audit log is written.
    */
   public void stop() {
     stopping = true;
@@ -181,6 +184,11 @@ public final class NodeProcess {
     LOG.info("{} stops", config.id());
     try {
       transferLeadership(parts);
+      boolean follows = !parts.raft().status().isLeader();
+      awaitQuietly(parts.http().handOverClients(), HAND_OVER_MILLIS_MAX, "client connections");
+      if (follows) {
+        transferLeadership(parts); // It may have become the leader in those seconds.
+      }
       awaitQuietly(
           parts.http().close(),
           HttpService.ANNOUNCE_MILLIS_MAX + CLOSE_MILLIS_MAX,

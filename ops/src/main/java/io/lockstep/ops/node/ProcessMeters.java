@@ -1,8 +1,10 @@
 package io.lockstep.ops.node;
 
 import io.lockstep.http.HttpService;
+import io.lockstep.http.tls.HandshakeCounts;
 import io.lockstep.ops.metrics.NodeMetrics;
 import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics of the client port, the log output and the certificate of this process. */
@@ -16,6 +18,22 @@ final class ProcessMeters {
         "Open client connections",
         http::stats,
         HttpService.Stats::connections);
+    HandshakeCounts handshakes = http.handshakes();
+    metrics.gauge(
+        "lockstep.tls.handshakes.waiting",
+        "Handshakes of clients that wait to begin",
+        handshakes::waiting,
+        LongAdder::sum);
+    metrics.counter(
+        "lockstep.tls.handshakes",
+        "Handshakes begun with clients",
+        handshakes::begun,
+        LongAdder::sum);
+    metrics.counter(
+        "lockstep.tls.handshakes.abandoned",
+        "Connections that ended while their handshake waited",
+        handshakes::abandoned,
+        LongAdder::sum);
     metrics.gauge(
         "lockstep.http.unsent.bytes",
         "Bytes of responses that clients have not read yet",

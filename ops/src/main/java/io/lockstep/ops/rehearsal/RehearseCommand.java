@@ -37,6 +37,9 @@ public final class RehearseCommand implements Callable<Integer> {
    */
   private static final int ROUNDS_WITH_TLS = 3;
 
+  /** Makes the code for new connections hot, because a whole fleet connects after a restart. */
+  private static final int ROUNDS_FOR_TLS_PROFILES = 50;
+
   private record Request(String method, String target, String body) {}
 
   private static final List<Request> REQUESTS =
@@ -83,7 +86,8 @@ public final class RehearseCommand implements Callable<Integer> {
     rehearse(folder.resolve("plain"), null, SocketFactory.getDefault(), ROUNDS);
     if (Files.isDirectory(tls)) {
       SocketFactory sockets = MemberSslContext.of(TlsIdentity.load(tls), null).getSocketFactory();
-      rehearse(folder.resolve("secure"), new TlsFolders(tls, null), sockets, ROUNDS_WITH_TLS);
+      int rounds = loadSeconds > 0 ? ROUNDS_FOR_TLS_PROFILES : ROUNDS_WITH_TLS;
+      rehearse(folder.resolve("secure"), new TlsFolders(tls, null), sockets, rounds);
     }
     RehearsalRestart restart = loadSeconds > 0 ? RehearsalRestart.LARGE : RehearsalRestart.SMALL;
     restart.run(folder.resolve("restart"));

@@ -15,6 +15,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.security.auth.x500.X500Principal;
 
@@ -34,6 +35,13 @@ public final class TlsIdentity {
 
   /** Java requires a password for each key store. These key stores exist in memory only. */
   private static final char[] NO_SECRET = "in memory only".toCharArray();
+
+  /**
+   * The store stays in memory, so the usual 10,000 rounds for its password would only cost time.
+   */
+  private static final KeyStore.PasswordProtection NO_PROTECTION =
+      new KeyStore.PasswordProtection(
+          NO_SECRET, "PBEWithHmacSHA256AndAES_256", new PBEParameterSpec(new byte[20], 1));
 
   private final CertificatePath path;
   private final PrivateKey key;
@@ -151,7 +159,10 @@ public final class TlsIdentity {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, NO_SECRET);
-      store.setKeyEntry("own", key, NO_SECRET, chain().toArray(X509Certificate[]::new));
+      store.setEntry(
+          "own",
+          new KeyStore.PrivateKeyEntry(key, chain().toArray(X509Certificate[]::new)),
+          NO_PROTECTION);
       KeyManagerFactory managers =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       managers.init(store, NO_SECRET);

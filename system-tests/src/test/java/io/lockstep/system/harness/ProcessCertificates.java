@@ -49,7 +49,7 @@ public final class ProcessCertificates {
     return Holder.INSTANCE.client;
   }
 
-  static SSLContext context() {
+  public static SSLContext context() {
     return Holder.INSTANCE.context;
   }
 

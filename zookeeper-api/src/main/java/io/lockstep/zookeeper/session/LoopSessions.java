@@ -64,6 +64,11 @@ public final class LoopSessions {
     connections.forEach(ClientConnection::stop);
   }
 
+  /** For each connection, the action that closes it as {@link #stop} does. */
+  public List<Runnable> endings() {
+    return connections.stream().<Runnable>map(connection -> connection::stop).toList();
+  }
+
   /** Whether no connection is open. */
   public boolean isEmpty() {
     return connections.isEmpty();

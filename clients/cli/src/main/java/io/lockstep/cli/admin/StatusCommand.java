@@ -117,6 +117,20 @@ public final class StatusCommand extends AdminCommand {
     }
     output().line("History  from revision " + cluster.number("oldest_revision") + reach(cluster));
     BackupStatus.lines(cluster).forEach(output()::line);
+    printClients(cluster);
+  }
+
+  private void printClients(Json cluster) {
+    List<String> counts =
+        cluster.list("members").stream()
+            .filter(member -> member.flag("connected") && member.has("connections"))
+            .map(
+                one ->
+                    Text.count(one.number("connections"), "connection") + " to " + one.text("id"))
+            .toList();
+    if (!counts.isEmpty()) {
+      output().line("Clients  " + String.join(", ", counts));
+    }
   }
 
   private void printPlainPorts(Json cluster) {

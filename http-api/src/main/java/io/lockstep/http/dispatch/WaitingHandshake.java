@@ -1,0 +1,86 @@
+package io.lockstep.http.dispatch;
+
+import io.lockstep.http.server.HandshakeQueue;
+import io.lockstep.http.server.HttpLoop;
+import io.lockstep.http.tls.ClientPortTls;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the first bytes of a TLS client until the {@link HandshakeQueue} lets its handshake begin.
+ * The socket is still read, so that the loop notices a client that gives up.
+ */
+final class WaitingHandshake extends ByteToMessageDecoder {
+  /** A client sends only its hello before it gets a response, and that has about 2 KiB. */
+  private static final int HELD_BYTES_MAX = 32 << 10;
+
+  /** A silent client then no longer delays the others of its address. */
+  private static final long PLACE_SECONDS_MAX = 2;
+
+  private final HttpLoop loop;
+  private final HandshakeQueue queue;
+  private final ClientPortTls tls;
+  private final String address;
+  private HandshakeQueue.@Nullable Entry entry;
+
+  WaitingHandshake(HttpLoop loop, ClientPortTls tls, String address) {
+    this.address = address;
+    this.loop = loop;
+    this.queue = loop.handshakes();
+    this.tls = tls;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    tls.counts().waiting().increment();
+    entry = queue.add(address, () -> begin(context));
+    context.channel().closeFuture().addListener(_ -> leaveQueue());
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    if (in.readableBytes() > HELD_BYTES_MAX) {
+      in.skipBytes(in.readableBytes());
+      var _ = context.close();
+    }
+  }
+
+  private void begin(ChannelHandlerContext context) {
+    tls.counts().waiting().decrement();
+    tls.counts().begun().increment();
+    SslHandler handler = tls.newHandler(context.alloc(), this::compute);
+    var timer = context.executor().schedule(this::leaveQueue, PLACE_SECONDS_MAX, TimeUnit.SECONDS);
+    handler
+        .handshakeFuture()
+        .addListener(
+            _ -> {
+              timer.cancel(false);
+              leaveQueue();
+            });
+    context.pipeline().addAfter(context.name(), null, handler).remove(this);
+  }
+
+  private void leaveQueue() {
+    if (entry != null && queue.remove(entry)) {
+      tls.counts().waiting().decrement();
+      tls.counts().abandoned().increment();
+    }
+  }
+
+  private void compute(Runnable step) {
+    queue.stepSubmitted();
+    tls.compute(
+        () -> {
+          try {
+            step.run();
+          } finally {
+            loop.context().runOnContext(_ -> queue.stepEnded());
+          }
+        });
+  }
+}

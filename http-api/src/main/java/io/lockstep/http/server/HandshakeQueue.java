@@ -1,0 +1,150 @@
+package io.lockstep.http.server;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The TLS handshakes that wait to begin, on all ports of one loop. A turn of the loop begins only a
+ * few, and only if both the workers and the client's machine keep up. So established connections go
+ * first, and a handshake that has begun ends soon. Owned by the loop.
+ */
+public final class HandshakeQueue {
+  /** Enough to keep a worker busy between two turns of the loop. */
+  static final int STEPS_MAX = 8;
+
+  /** The unfinished handshakes of one address. Slow or silent clients delay no other address. */
+  static final int PER_ADDRESS_MAX = 32;
+
+  /** After this wait, a client may give up before its handshake and its request have ended. */
+  static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** More waiting clients than this are a fleet, and not probes or operators. */
+  static final int FEW = 16;
+
+  /** A start that takes longer waits for other members, and leaves the processors idle. */
+  static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+
+  /** One handshake, from its hello until {@link #remove}. */
+  public record Entry(String address, Runnable begin, long sinceNanos) {}
+
+  private record Address(Set<Entry> admitted, Waiting others) {}
+
+  private final LongSupplier nanoTime;
+  private final long createdNanos;
+  private final Consumer<Runnable> nextTurn;
+  private final Map<String, Address> addresses = new HashMap<>();
+  private final Waiting admitted = new Waiting();
+  private BooleanSupplier isStarting = () -> false;
+  private int steps;
+  private boolean scheduled;
+
+  HandshakeQueue(LongSupplier nanoTime, Consumer<Runnable> nextTurn) {
+    this.nanoTime = nanoTime;
+    this.nextTurn = nextTurn;
+    this.createdNanos = nanoTime.getAsLong();
+  }
+
+  /**
+   * Lets a fleet wait while the node starts. Its handshakes would delay the start, and the node
+   * would then close their connections.
+   */
+  public void holdFleetWhile(BooleanSupplier starting) {
+    isStarting = starting;
+  }
+
+  /** Runs {@code begin} in a later turn. By then the loop knows if the client has already gone. */
+  public Entry add(String address, Runnable begin) {
+    Entry entry = new Entry(address, begin, nanoTime.getAsLong());
+    Address from =
+        addresses.computeIfAbsent(address, _ -> new Address(new HashSet<>(), new Waiting()));
+    from.others.entries.add(entry);
+    admitNext(from);
+    return entry;
+  }
+
+  /** Frees the place of a handshake. Returns whether it had not begun. May be called again. */
+  public boolean remove(Entry entry) {
+    Address from = addresses.get(entry.address);
+    if (from == null) {
+      return false;
+    }
+    boolean wasWaiting = from.others.entries.remove(entry) || admitted.entries.remove(entry);
+    from.admitted.remove(entry);
+    admitNext(from);
+    if (from.admitted.isEmpty()) {
+      addresses.remove(entry.address);
+    }
+    return wasWaiting;
+  }
+
+  private void admitNext(Address from) {
+    if (from.admitted.size() < PER_ADDRESS_MAX && !from.others.entries.isEmpty()) {
+      Entry next = from.others.take(nanoTime.getAsLong());
+      from.admitted.add(next);
+      admitted.entries.add(next);
+      schedule();
+    }
+  }
+
+  /** A handshake has passed a computation to the workers. */
+  public void stepSubmitted() {
+    steps++;
+  }
+
+  public void stepEnded() {
+    steps--;
+    schedule();
+  }
+
+  private boolean mayBegin() {
+    return steps < STEPS_MAX && !admitted.entries.isEmpty() && !holdsFleet();
+  }
+
+  private boolean holdsFleet() {
+    return admitted.entries.size() > FEW
+        && nanoTime.getAsLong() - createdNanos < START_NANOS_MAX
+        && isStarting.getAsBoolean();
+  }
+
+  /** The loop also calls this periodically, because no event reports the end of a start. */
+  void schedule() {
+    if (!scheduled && mayBegin()) {
+      scheduled = true;
+      nextTurn.accept(this::beginSome);
+    }
+  }
+
+  private void beginSome() {
+    try {
+      // A handshake that fails at once submits no step.
+      for (int i = 0; i < STEPS_MAX && mayBegin(); i++) {
+        admitted.take(nanoTime.getAsLong()).begin.run();
+      }
+    } finally {
+      scheduled = false;
+      schedule();
+    }
+  }
+
+  /**
+   * In a lasting overload, the order of arrival would serve only clients that are about to give up.
+   * So the newest client then gets three of four places.
+   */
+  private static final class Waiting {
+    final SequencedSet<Entry> entries = new LinkedHashSet<>();
+    private long taken;
+
+    Entry take(long nowNanos) {
+      boolean isLate = nowNanos - entries.getFirst().sinceNanos > LATE_NANOS;
+      return ++taken % 4 != 0 && isLate ? entries.removeLast() : entries.removeFirst();
+    }
+  }
+}

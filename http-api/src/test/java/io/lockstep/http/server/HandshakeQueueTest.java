@@ -1,0 +1,99 @@
+package io.lockstep.http.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class HandshakeQueueTest {
+  private final Queue<Runnable> turns = new ArrayDeque<>();
+  private final List<Integer> begun = new ArrayList<>();
+  private long now;
+  private final HandshakeQueue queue = new HandshakeQueue(() -> now, turns::add);
+
+  private HandshakeQueue.Entry add(int client) {
+    Runnable begin =
+        () -> {
+          begun.add(client);
+          queue.stepSubmitted();
+        };
+    return queue.add("host" + client, begin);
+  }
+
+  @Test
+  void handshakesBeginInOrderAndOnlyAsTheWorkersKeepUp() {
+    IntStream.range(0, 100).forEach(this::add);
+    assertEquals(List.of(), begun);
+    turns.remove().run();
+    assertTrue(turns.isEmpty());
+    queue.stepEnded();
+    turns.remove().run();
+    assertEquals(IntStream.rangeClosed(0, HandshakeQueue.STEPS_MAX).boxed().toList(), begun);
+  }
+
+  @Test
+  void handshakesWithoutAStepTakeNoPlaceAndStillYieldTheLoop() {
+    IntStream.range(0, 100).forEach(client -> queue.add("host" + client, () -> begun.add(client)));
+    turns.remove().run();
+    assertEquals(HandshakeQueue.STEPS_MAX, begun.size());
+    while (!turns.isEmpty()) {
+      turns.remove().run();
+    }
+    assertEquals(100, begun.size());
+  }
+
+  @Test
+  void clientThatHasGoneGetsNoHandshake() {
+    HandshakeQueue.Entry gone = add(0);
+    HandshakeQueue.Entry staying = add(1);
+    assertTrue(queue.remove(gone));
+    turns.remove().run();
+    assertEquals(List.of(1), begun);
+    assertFalse(queue.remove(staying));
+  }
+
+  @Test
+  void lastingOverloadPrefersTheNewestButDoesNotStarveTheOldest() {
+    IntStream.range(0, 100).forEach(this::add);
+    now += HandshakeQueue.LATE_NANOS + 1;
+    turns.remove().run();
+    assertEquals(List.of(99, 98, 97, 0), begun.subList(0, 4));
+  }
+
+  @Test
+  void startingNodeServesAProbeButHoldsAFleetForALimitedTime() {
+    queue.holdFleetWhile(() -> true);
+    add(0);
+    turns.remove().run();
+    IntStream.rangeClosed(1, HandshakeQueue.FEW + 1).forEach(this::add);
+    turns.remove().run();
+    assertEquals(List.of(0), begun);
+    now += HandshakeQueue.START_NANOS_MAX;
+    queue.schedule();
+    turns.remove().run();
+    assertEquals(HandshakeQueue.STEPS_MAX, begun.size());
+  }
+
+  @Test
+  void unfinishedHandshakesDelayOnlyTheirOwnAddress() {
+    List<HandshakeQueue.Entry> slow =
+        IntStream.range(0, 100).mapToObj(i -> queue.add("slow", () -> begun.add(i))).toList();
+    add(100);
+    while (!turns.isEmpty()) {
+      turns.remove().run();
+    }
+    assertEquals(HandshakeQueue.PER_ADDRESS_MAX + 1, begun.size());
+    assertEquals(100, begun.getLast());
+
+    queue.remove(slow.getFirst());
+    queue.remove(slow.getFirst());
+    turns.remove().run();
+    assertEquals(HandshakeQueue.PER_ADDRESS_MAX, begun.getLast());
+  }
+}
