@@ -38,6 +38,11 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 	// Addresses that accept no connection must leave time for the last one.
 	connecting := time.AfterFunc(min(limit, c.config.Timeout/time.Duration(c.routes.count()))+grace, abort)
 	defer connecting.Stop()
+	endTurn := k.endTurn
+	if endTurn == nil {
+		endTurn = func() {}
+	}
+	defer endTurn()
 	var connected atomic.Bool
 	defer func() {
 		if err != nil || !k.isStream {
@@ -52,6 +57,7 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 	}
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) {
 		connected.Store(true)
+		endTurn()
 		connecting.Stop()
 	}}
 	request, err := c.httpRequest(httptrace.WithClientTrace(ctx, trace), k, limit)
@@ -59,7 +65,7 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 		return nil, invalid("%v", err)
 	}
 	response = &Response{sentAt: c.now(), abort: abort}
-	began := time.Now()
+	began, moves := time.Now(), c.mover.moves.Load()
 	if k.isHedge {
 		c.pool.distrust(k, began.Add(-limit/2)) // It needs a connection that has just worked, or a new one.
 	}
@@ -84,9 +90,10 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 	if !response.isSuccess() {
 		return nil, response.refusal()
 	}
-	if !k.isStream {
+	if !k.isStream && !k.isProbe && moves == c.mover.moves.Load() {
 		c.routes.prove(k.route)
 	}
+	c.mover.observe(k.route, response.Header)
 	return response, nil
 }
 
@@ -106,6 +113,9 @@ func (c *Client) httpRequest(ctx context.Context, k *call, limit time.Duration) 
 	}
 	header.Set("User-Agent", userAgent)
 	header.Set("Request-Timeout", millis(limit))
+	if c.mover.isMovable() {
+		header.Set("Lockstep-Movable", "true")
+	}
 	if token := c.credentials.Token(); token != "" {
 		header.Set("Authorization", "Bearer "+token)
 	}

@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -28,6 +29,7 @@ type call struct {
 	isUpkeep   bool          // It renews or releases.
 	isRenewal  bool          // The renewer sends it.
 	isHedge    bool          // It runs beside an unanswered renewal, and has one attempt.
+	isProbe    bool          // Its success moves no other call to its route.
 	isStream   bool          // The caller reads the body.
 	limit      time.Duration // replaces the timeouts of both the call and an attempt
 	grantEnd   time.Duration // the deadline of the grant that it releases
@@ -38,6 +40,7 @@ type call struct {
 	maybeApplied bool
 	failures     map[route]error
 	lastRefusal  *Error
+	endTurn      func() // lets the next call connect; or is nil
 }
 
 func (k *call) isWrite() bool { return k.Method != "GET" && k.Method != "HEAD" }
@@ -106,6 +109,9 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 		if c.now() >= lastStart {
 			break
 		}
+		if !c.awaitTurn(ctx, k, lastStart) {
+			break
+		}
 		c.refreshCredentials(time.Second)
 		response, err := c.attempt(ctx, k, k.attemptLimit(timeout, c.now()), end-c.now())
 		if err == nil {
@@ -151,6 +157,24 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 		}
 	}
 	return nil, k.giveUp(ctx)
+}
+
+// awaitTurn keeps the calls of a client from beginning a handshake each when the nodes return.
+// It reports false if the time of the call ends first.
+func (c *Client) awaitTurn(ctx context.Context, k *call, lastStart time.Duration) bool {
+	if k.isUpkeep || !c.outage.isLong(c.now()) {
+		return true
+	}
+	if !c.reconnect.tryTake() {
+		waiting, cancel := context.WithTimeout(ctx, lastStart-c.now())
+		defer cancel()
+		if !c.reconnect.take(waiting) {
+			return false
+		}
+		k.route = c.routes.first(false) // The previous call may have found a node.
+	}
+	k.endTurn = sync.OnceFunc(c.reconnect.give)
+	return true
 }
 
 // served ignores renewals and releases, because an overloaded node may serve nothing else.

@@ -29,9 +29,11 @@ type Client struct {
 	pool        pool
 	renewer     renewer
 	outage      outage
+	mover       mover
 
 	// Each kind of request has its own slots, so a renewal never queues behind a call.
 	calls, upkeep, polls, newPolls slots
+	reconnect                      slots // has the one call that connects in a long outage
 
 	open          context.Context // ends with Close
 	close         context.CancelCauseFunc
@@ -98,9 +100,10 @@ func New(options ...Option) (*Client, error) {
 		calls:       make(slots, callsMax),
 		upkeep:      make(slots, callsMax),
 		polls:       make(slots, pollsMax),
+		reconnect:   make(slots, 1),
 		newPolls:    make(slots, newPollsMax),
 	}
-	c.pool.client, c.renewer.client = c, c
+	c.pool.client, c.renewer.client, c.mover.client = c, c, c
 	c.open, c.close = context.WithCancelCause(context.Background())
 	return c, nil
 }

@@ -9,6 +9,8 @@ const (
 	outagePauseMax = 5 * time.Second
 	// After this time without a failure, the next one begins a new outage.
 	outageMemory = time.Minute
+	// In a longer outage, only one call at a time tries to connect.
+	shortOutageMax = 5 * time.Second
 )
 
 // An outage is the time for which all calls have failed. It lets the pauses grow across calls.
@@ -27,6 +29,12 @@ func (o *outage) pause(now time.Duration) time.Duration {
 	}
 	o.lastFault = now
 	return jitter(max(time.Millisecond, min((now-o.began)/4, outagePauseMax)))
+}
+
+func (o *outage) isLong(now time.Duration) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.ongoing && o.lastFault-o.began > shortOutageMax && now-o.lastFault <= outageMemory
 }
 
 func (o *outage) end() {

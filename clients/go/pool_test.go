@@ -96,3 +96,27 @@ func TestFailureSparesAConnectionThatHasRespondedSince(t *testing.T) {
 	group.Wait()
 	wantEqual(t, ofRetry, good)
 }
+
+func TestOnlyOneCallConnectsAfterALongOutage(t *testing.T) {
+	var hellos atomic.Int32
+	began, admitted := make(chan struct{}), make(chan struct{})
+	c, _ := onTLSMocks(t, func() {
+		if hellos.Add(1) == 1 {
+			close(began)
+			<-admitted
+		}
+	}, func(http.ResponseWriter, *http.Request) {})
+	c.outage.pause(c.now() - 2*shortOutageMax)
+	c.outage.pause(c.now())
+	var first sync.WaitGroup
+	first.Go(func() { bodyOf(t, c) })
+	<-began
+	request := Request{Method: "GET", Path: "/v1/any"}
+	if _, err := c.send(t.Context(), &call{Request: request, limit: 300 * time.Millisecond}); !isTemporary(err) {
+		t.Error("a second call has not waited for the first:", err)
+	}
+	must(c.send(t.Context(), &call{Request: request, isUpkeep: true}))
+	close(admitted)
+	first.Wait()
+	wantEqual(t, hellos.Load(), 2)
+}

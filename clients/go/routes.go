@@ -87,6 +87,26 @@ func (r *routes) prove(to route) {
 	r.proven = to
 }
 
+func (r *routes) moveTo(to route) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.current, r.proven = to, to
+}
+
+// except returns the other routes that have an address.
+func (r *routes) except(one route) (others []route) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range r.endpoints {
+		for _, address := range e.addresses {
+			if other := (route{e, address}); other != one {
+				others = append(others, other)
+			}
+		}
+	}
+	return others
+}
+
 // offer gives a route with an idle connection to renewals that have none.
 func (r *routes) offer(to route) {
 	r.mu.Lock()

@@ -32,6 +32,7 @@ type stream struct {
 	from      int64      // the next revision, or 0 while it needs the state
 	cluster   url.Values // the origin of that revision
 	wasOpened bool
+	moves     int64 // those of the client before the present connection
 }
 
 // run returns nil when yield has returned false.
@@ -60,7 +61,7 @@ func (s *stream) run(ctx context.Context) error {
 
 func (s *stream) connect(ctx context.Context) error {
 	k := &call{Request: s.request, isStream: true}
-	k.Query = maps.Clone(k.Query)
+	k.Query, s.moves = maps.Clone(k.Query), s.client.mover.moves.Load()
 	if s.from == 0 {
 		k.Query.Set("initial", "true")
 	} else {
@@ -78,7 +79,7 @@ func (s *stream) connect(ctx context.Context) error {
 	if id, epoch := response.Header.Get("Lockstep-Cluster"), response.Header.Get("Lockstep-Epoch"); id != "" && epoch != "" {
 		s.cluster = url.Values{"cluster": {id}, "epoch": {epoch}}
 	}
-	if err = s.read(ctx, response); err == nil && ctx.Err() == nil {
+	if err = s.read(ctx, response); err == nil && ctx.Err() == nil && !s.hasMoved() {
 		s.client.pool.distrust(k, time.Now())
 		s.client.routes.failOver(k.route)
 	}
@@ -88,7 +89,7 @@ func (s *stream) connect(ctx context.Context) error {
 // read returns nil to continue on the next node. It ignores the frames of newer versions.
 func (s *stream) read(ctx context.Context, response *Response) (err error) {
 	var state []item
-	for lines := bufio.NewReader(impatientReader{response}); err == nil && ctx.Err() == nil; {
+	for lines := bufio.NewReader(impatientReader{response}); err == nil && ctx.Err() == nil && !s.hasMoved(); {
 		var f frame
 		line, broken := lines.ReadBytes('\n')
 		if broken != nil || json.Unmarshal(line, &f) != nil || f.Event == "" || !s.client.cluster.accept(response.Header) {
@@ -118,6 +119,8 @@ func (s *stream) read(ctx context.Context, response *Response) (err error) {
 	}
 	return err
 }
+
+func (s *stream) hasMoved() bool { return s.from != 0 && s.moves != s.client.mover.moves.Load() }
 
 func (s *stream) reset() error {
 	if s.from == 0 {

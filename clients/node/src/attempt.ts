@@ -28,6 +28,8 @@ export interface Message extends Waiting {
   stream?: boolean;
   /** It may use the connection that is reserved for renewals and releases. */
   isUpkeep: boolean;
+  /** Its success moves no other call to its route. */
+  isProbe?: boolean;
 }
 
 export interface Answer extends ApiResponse {
@@ -67,6 +69,7 @@ export class Attempt {
       message,
     );
     this.route = route;
+    const { moves } = transport.mover;
     const [raw, body] = await this.#exchange();
     const { headers, statusCode: status = 0 } = raw;
     if (!transport.cluster.accept(headers)) {
@@ -74,7 +77,9 @@ export class Attempt {
       throw new Error("a restore or a recovery has replaced its cluster");
     }
     if (!isSuccess(raw)) throw readRefusal(status, headers, body.toString());
-    if (!message.stream) transport.routes.proven = route;
+    if (!message.stream && !message.isProbe && moves === transport.mover.moves)
+      transport.routes.proven = route;
+    transport.mover.observe(route, headers);
     const json = () => parseJson(body.toString());
     return { status, headers, body, json, raw, route, sentAt: this.sentAt ?? -Infinity };
   }
@@ -126,6 +131,7 @@ export class Attempt {
         host: route.endpoint.url.host,
         "user-agent": USER_AGENT,
         "request-timeout": duration(this.limitMs),
+        ...(transport.mover.isMovable && { "lockstep-movable": "true" }),
         ...(token && { authorization: `Bearer ${token}` }),
         ...(transport.closed.aborted && { connection: "close" }),
       },

@@ -122,6 +122,10 @@ export class Pool {
     });
   }
 
+  keepOnly(route: Route): void {
+    this.#discard(({ key }) => key !== describeRoute(route));
+  }
+
   close(): void {
     this.#closed = true;
     this.#discard(() => true);

@@ -60,6 +60,13 @@ export class Routes {
     return next;
   }
 
+  /** The other routes that have an address. */
+  except(one: Route): Route[] {
+    return this.#endpoints
+      .flatMap((endpoint) => endpoint.addresses.map((address) => ({ endpoint, address })))
+      .filter((other) => !isSame(one, other));
+  }
+
   disprove(failed: Route): void {
     if (this.proven && isSame(this.proven, failed)) this.proven = undefined;
   }

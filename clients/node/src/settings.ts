@@ -21,6 +21,7 @@ export interface Settings extends System {
   credentials: Credentials;
   timeoutMs: number;
   owner: string;
+  keepsOrder: boolean;
   warn: (message: string) => void;
 }
 
@@ -45,12 +46,16 @@ export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<Syste
   if (token && tokenFile) throw new TypeError("token and tokenFile are both set. Give only one.");
   if (Buffer.byteLength(owner) > 256)
     throw new RangeError("owner is too long. Give at most 256 bytes.");
+  const keepOrder = variable("LOCKSTEP_KEEP_ORDER")?.toLowerCase() ?? "false";
+  if (keepOrder !== "true" && keepOrder !== "false")
+    throw new TypeError(`LOCKSTEP_KEEP_ORDER is "${keepOrder}". Give true or false.`);
   const urls = String(endpoints).match(/[^\s,]+/g) ?? [""];
   return {
     endpoints: urls.map((url) => parseEndpoint(url, certificates ? "https" : "http")),
     credentials: new Credentials(token, tokenFile, certificates),
     timeoutMs: checkRange("timeoutMs", options.timeoutMs ?? 10_000, 100, 86_400_000),
     owner,
+    keepsOrder: keepOrder === "true",
     // An exception of the program's callback must end neither a renewal nor the process.
     warn: (message) =>
       void Promise.resolve(message)

@@ -25,6 +25,8 @@ type Step = { type: "state" | "changes"; revision: bigint; items: Item[] } | { t
 export class Stream {
   /** The cluster and epoch of the revision. It is set by the first connection. */
   #origin: Request["query"];
+  /** The moves of the client before the present connection. */
+  #moves = 0;
 
   /** @param after the last revision that the program has seen. Without it, the state comes first. */
   constructor(
@@ -62,6 +64,7 @@ export class Stream {
   async *#connect(signal: AbortSignal): AsyncGenerator<Step, void> {
     const { transport, path, after } = this;
     const start = after === undefined ? { initial: true } : { from: after + 1n, ...this.#origin };
+    this.#moves = transport.mover.moves;
     const answer = await send(transport, {
       ...WATCH,
       path,
@@ -79,7 +82,7 @@ export class Stream {
       unlink();
       answer.raw.destroy();
     }
-    if (signal.aborted) return;
+    if (signal.aborted || this.#hasMoved) return;
     transport.pool.distrust(answer.route, 0, transport.renewer.hasLeases);
     transport.routes.failOver(answer.route);
   }
@@ -88,7 +91,7 @@ export class Stream {
   async *#read({ raw }: Answer, signal: AbortSignal): AsyncGenerator<Step, void> {
     const state: Item[][] = [];
     for await (const line of lines(raw)) {
-      if (signal.aborted || !this.transport.cluster.accept(raw.headers)) return;
+      if (signal.aborted || this.#hasMoved || !this.transport.cluster.accept(raw.headers)) return;
       const frame: Frame = parseFields(line);
       const revision = BigInt(frame.revision ?? 0);
       switch (frame.event) {
@@ -117,6 +120,10 @@ export class Stream {
           return;
       }
     }
+  }
+
+  get #hasMoved(): boolean {
+    return this.after !== undefined && this.#moves !== this.transport.mover.moves;
   }
 
   *#reset(): Generator<Step, void> {

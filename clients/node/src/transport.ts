@@ -1,5 +1,6 @@
 import { KnownCluster } from "./cluster.js";
 import { closedError, messageOf } from "./errors.js";
+import { Mover } from "./mover.js";
 import { Outage } from "./outage.js";
 import { Pool } from "./pool.js";
 import { Renewer } from "./renewer.js";
@@ -17,6 +18,7 @@ export class Transport {
   readonly cluster = new KnownCluster();
   readonly pool: Pool;
   readonly outage = new Outage();
+  readonly mover: Mover = new Mover(this);
   readonly renewer: Renewer = new Renewer(this);
   // Each kind of request has its own slots, so a renewal never queues behind a call.
   readonly calls = new Slots(CALLS_MAX);

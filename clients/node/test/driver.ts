@@ -6,7 +6,8 @@ import { describe, emit, type Command } from "./driver-protocol.js";
 const clients = new Map<string, DrivenClient>();
 
 async function perform(command: Command): Promise<unknown> {
-  if (command.do === "ping") return { parts: ["shared", "semaphore", "election", "watch", "tls"] };
+  if (command.do === "ping")
+    return { parts: ["shared", "semaphore", "election", "watch", "tls", "move"] };
   if (command.do !== "connect") return clients.get(command.client)?.perform(command);
   clients.set(command.client, new DrivenClient(command));
 }

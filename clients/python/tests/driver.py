@@ -154,7 +154,7 @@ def serve(command):
     result = None
     try:
         if command["do"] == "ping":
-            result = {"signals": True, "shards": True, "ways": True}
+            result = {"signals": True, "shards": True, "move": True, "ways": True}
         elif command["do"] == "unused_ways":
             result = driver_ways.compare(lockstep, command["tasks"], is_async=False)
         elif command["do"] == "exit":

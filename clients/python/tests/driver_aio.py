@@ -286,7 +286,13 @@ async def serve(command: Json) -> None:
     result = None
     try:
         if command["do"] == "ping":
-            result = {"signals": False, "own_process": True, "shards": True, "ways": True}
+            result = {
+                "signals": False,
+                "own_process": True,
+                "shards": True,
+                "move": True,
+                "ways": True,
+            }
         elif command["do"] == "unused_ways":
             result = driver_ways.compare(lockstep.aio, command["tasks"], is_async=True)
         elif command["do"] == "exit":

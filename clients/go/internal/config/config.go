@@ -24,6 +24,7 @@ type Config struct {
 	Token        string
 	TokenFile    string
 	Owner        string
+	KeepOrder    string
 	Timeout      time.Duration
 	Logger       *slog.Logger
 	Now          clock.Clock
@@ -39,6 +40,7 @@ func FromEnvironment() Config {
 		Certificates: variable("LOCKSTEP_CERTS"),
 		Token:        variable("LOCKSTEP_AUTH_TOKEN"),
 		TokenFile:    variable("LOCKSTEP_AUTH_TOKEN_FILE"),
+		KeepOrder:    cmp.Or(strings.ToLower(variable("LOCKSTEP_KEEP_ORDER")), "false"),
 		Owner:        fmt.Sprintf("%d@%s", os.Getpid(), host),
 		Timeout:      10 * time.Second,
 		Logger:       slog.Default(),
@@ -54,6 +56,9 @@ func (c Config) Validate() ([]*url.URL, error) {
 	}
 	if len(c.Owner) > 256 {
 		return nil, errors.New("the owner is too long: give at most 256 bytes")
+	}
+	if c.KeepOrder != "true" && c.KeepOrder != "false" {
+		return nil, fmt.Errorf("LOCKSTEP_KEEP_ORDER is %q: give true or false", c.KeepOrder)
 	}
 	var urls []*url.URL
 	for text := range strings.SplitSeq(c.Endpoints, ",") {

@@ -4,7 +4,7 @@ import os
 import time
 from dataclasses import replace
 
-from ._attempt import Attempt
+from ._attempt import Attempt, Reader
 from ._call import Call
 from ._channel import NetworkError
 from ._connection import Connection
@@ -16,7 +16,7 @@ from ._routes import Route
 from ._settings import Settings
 from ._transport import Transport
 
-_LEADER_QUESTION_MAX = 2.0
+_PROBE_MAX = 2.0
 
 
 class Api(Transport):
@@ -55,15 +55,27 @@ class Api(Transport):
         return call.run(lambda connection, _: connection)
 
     def ask_if_leader(self, route: Route) -> tuple[Route, str] | None:
+        return self._ask(route, _read_name_of_leader)
+
+    def try_move(self, route: Route, nodes: list[str]) -> bool:
+        found = self._ask(route, lambda connection, _: connection.header("Lockstep-Node"))
+        if found is None or found[1] not in nodes:
+            return False
+        self.routes.current = self.routes.proven = found[0]
+        self.leader.leave()
+        self.connections.get().discard_idle(keep=found[0])
+        return True
+
+    def _ask(self, route: Route, read_name: Reader[str | None]) -> tuple[Route, str] | None:
         """Makes one attempt, whose failure moves no call to another route."""
-        limit = min(self.settings.timeout, _LEADER_QUESTION_MAX)
+        limit = min(self.settings.timeout, _PROBE_MAX)
         request = Request("GET", "/livez", attempt_timeout=limit)
         try:
             self.check_open()
             credentials = self.credentials.get(Deadline(time.monotonic() + limit, self.check_open))
             end = self.clock() + limit
             attempt = Attempt(self, request, Receipt(), route, credentials, 0, end, self.check_open)
-            node = attempt.run(_read_name_of_leader)
+            node = attempt.run(read_name)
         except (NetworkError, LockstepError):
             return None
         return (attempt.route, node) if isinstance(node, str) else None

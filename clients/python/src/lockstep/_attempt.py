@@ -101,6 +101,8 @@ class Attempt:
         node, leader = connection.header("Lockstep-Node"), connection.header("Lockstep-Leader")
         self.transport.leader.responded(self.route, request.method != "GET", node, leader)
         if status < 300:
+            if targets := connection.header("Lockstep-Move"):
+                self.transport.mover.asked(self.route, targets)
             return read(connection, Response(status, body, sent_at, self.receipt.attempts > 1))
         problem = read_problem(status, body)
         self.receipt.maybe_applied = applied_before or problem.outcome != "not_applied"
@@ -142,6 +144,8 @@ class Attempt:
         headers["User-Agent"] = _USER_AGENT
         if isinstance(self.request.body, dict):
             headers["Content-Type"] = "application/json"
+        if self.transport.mover.is_movable():
+            headers["Lockstep-Movable"] = "true"
         if self.receipt.key:
             headers["Idempotency-Key"] = self.receipt.key
         if self.credentials.token:

@@ -58,6 +58,7 @@ class Call:
         leader = transport.leader.get() if request.needs_leader else None
         proven = transport.routes.proven if request.purpose == "renewal" else None
         self._route = leader or proven or transport.routes.current
+        self._moves = transport.mover.moves
         self._round: set[Route] = set()
         self._rounds = self._rate_refusals = 0
         self._rejected: set[Credentials] = set()
@@ -90,7 +91,7 @@ class Call:
                 self._refused(result, attempt.credentials)
             else:
                 self._served(attempt.credentials)
-                if not self._request.is_stream:
+                if not self._request.is_stream and self._moves == self._transport.mover.moves:
                     self._transport.routes.proven = self._route
                 if self._request.method != "GET":
                     self._transport.written_at = self._clock()

@@ -216,8 +216,8 @@ class ConnectionPool:
                 else:
                     _close_if_idle(connection, idle)
 
-    def discard_idle(self) -> None:
-        for route in self._idle.copy():
+    def discard_idle(self, keep: Route | None = None) -> None:
+        for route in self._idle.copy().keys() - {keep}:
             while connection := self._pop(route):
                 connection.close()
 

@@ -10,6 +10,8 @@ from ._routes import Route, Routes
 
 _WRITES_BEFORE_SEARCH = 16
 _SEARCH_INTERVAL = 10.0
+# A client whose writes are further apart stays with the node to which it was sent.
+_QUIET_GAP = 1.0
 
 
 class LeaderRoute:
@@ -25,7 +27,8 @@ class LeaderRoute:
         self._lock = PerProcess(threading.RLock)
         self._leader: tuple[Route, str] | None = None
         self._forwarded_writes = 0
-        self._next_search_at = -math.inf
+        self._next_search_at = self._written_at = -math.inf
+        self._has_moved = False
 
     def get(self) -> Route | None:
         leader = self._leader
@@ -39,9 +42,16 @@ class LeaderRoute:
         if known and (leader != known[1] or (route == known[0] and node != leader)):
             self._leader = None
         if is_write:
+            before, self._written_at = self._written_at, self._clock()
+            if self._has_moved and self._written_at - before > _QUIET_GAP:
+                self._forwarded_writes = 0
             self._forwarded_writes = 0 if node == leader else self._forwarded_writes + 1
             if self._forwarded_writes >= _WRITES_BEFORE_SEARCH:
                 self._start_search(route)
+
+    def leave(self) -> None:
+        """A crowded node has sent the client to another one."""
+        self._leader, self._has_moved = None, True
 
     def failed(self, route: Route) -> bool:
         """Returns whether this was the route to the leader."""

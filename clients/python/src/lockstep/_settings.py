@@ -35,6 +35,7 @@ class Settings:
     timeout: float
     owner: str | None
     clock: Clock = field(default_factory=system_clock)
+    keeps_order: bool = False
 
     def owner_name(self) -> str:
         return self.owner or f"{os.getpid()}@{socket.gethostname()}"
@@ -67,7 +68,11 @@ def read_settings(
     if owner is not None and len(owner.encode()) > 256:
         raise ValueError("owner is too long. Give at most 256 bytes.")
     tls = _system_tls(nodes) if folder is None else CertificateFolder(folder_setting, folder)
-    return Settings(nodes, tls, _token(token, token_file, environment), timeout, owner)
+    keep_order = trim(environment.get("LOCKSTEP_KEEP_ORDER", "")).lower() or "false"
+    if keep_order not in ("true", "false"):
+        raise ValueError(f"LOCKSTEP_KEEP_ORDER is {keep_order!r}. Give true or false.")
+    source = _token(token, token_file, environment)
+    return Settings(nodes, tls, source, timeout, owner, keeps_order=keep_order == "true")
 
 
 def _choose(

@@ -49,6 +49,7 @@ class Stream(ABC, Generic[E]):
         self._reading = threading.Lock()
         self._pid = os.getpid()
         self._is_open = False
+        self._moves = 0
         self._reset = [] if lazy else self._connect()
         self._is_open = True
 
@@ -105,6 +106,8 @@ class Stream(ABC, Generic[E]):
         if self._reset:
             reset, self._reset = self._reset, []
             return reset
+        if self._from is not None and self._moves != self._api.mover.moves:
+            self._disconnect()
         if self._stream is None:
             return self._reconnect()
         try:
@@ -140,6 +143,7 @@ class Stream(ABC, Generic[E]):
         return now - self._over_quota_since >= self._api.settings.timeout
 
     def _connect(self, demand_cluster: bool = True) -> list[E]:
+        self._moves = self._api.mover.moves
         query = {**self._query, "initial": self._needs_state or None, "from": self._from}
         if self._from is not None and demand_cluster:
             query.update(self._cluster)

@@ -12,6 +12,7 @@ from ._deadline import Deadline
 from ._errors import Outcome, cancelled, client_closed
 from ._leader_route import LeaderRoute
 from ._log import Log
+from ._mover import Mover
 from ._outage import Outage
 from ._process import PerProcess
 from ._routes import Route, Routes
@@ -36,12 +37,17 @@ class Transport(ABC):
         self.routes = Routes(settings.endpoints, self.log)
         self.outage = Outage(self.clock)
         self.leader = LeaderRoute(self.routes, self.clock, self.ask_if_leader)
+        self.mover = Mover(settings, self.routes, self.try_move)
         self.credentials = CredentialSource(settings, self.log)
         self.connections = PerProcess(ConnectionPool)
 
     @abstractmethod
     def ask_if_leader(self, route: Route) -> tuple[Route, str] | None:
         """Returns the route with its address and the name of its node, if that node leads."""
+
+    @abstractmethod
+    def try_move(self, route: Route, nodes: list[str]) -> bool:
+        """Moves the client to the route if one of these nodes responds there."""
 
     def fail_over(self, failed: Route, reason: str) -> Route:
         """Returns the route for the next attempt."""

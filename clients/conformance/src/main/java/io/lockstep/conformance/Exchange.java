@@ -65,7 +65,8 @@ record Exchange(
         Thread.sleep(fault.delayMs);
       }
       link.pass();
-      client.write(head.bytes(""));
+      client.write(
+          head.bytes(fault != null && is(Fault.Action.ADD_HEADER) ? fault.text + "\r\n" : ""));
       return forwardBody(in, head);
     }
   }

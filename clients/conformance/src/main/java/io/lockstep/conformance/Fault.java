@@ -24,6 +24,8 @@ final class Fault {
     INTERCEPT_REQUEST,
     /** Forwards the request, but answers with a status and body of its own. */
     INTERCEPT_ANSWER,
+    /** Adds a given header line to the answer. */
+    ADD_HEADER,
     /** Forwards the answer late. */
     DELAY_ANSWER,
     /** Closes the connection after a given text of the answer. */

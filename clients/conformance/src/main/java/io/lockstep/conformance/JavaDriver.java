@@ -84,7 +84,8 @@ public final class JavaDriver {
     String client = command.path("client").asText();
     try {
       switch (command.required("do").asText()) {
-        case "ping" -> result.put("signals", false).put("shards", true).put("ways", true);
+        case "ping" ->
+            result.put("signals", false).put("shards", true).put("move", true).put("ways", true);
         case "unused_ways" -> ways.compare(command.required("tasks"), result);
         case "exit" -> beginExit();
         case "connect" ->

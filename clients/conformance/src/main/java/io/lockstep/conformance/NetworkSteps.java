@@ -92,7 +92,9 @@ record NetworkSteps(FaultProxy proxy, JsonNode step) {
   }
 
   private List<ProxiedRequest> requests() {
-    return proxy.requests(pattern());
+    return proxy.requests(pattern()).stream()
+        .filter(request -> step.path("node").asInt(request.node) == request.node)
+        .toList();
   }
 
   private Pattern pattern() {

@@ -26,14 +26,16 @@ public record Parts(Set<String> declared) {
               "tls",
               "lease-reuse",
               "leader-route",
+              "move",
               "reserve",
               "exit-hook"));
 
-  /** Reads the result of {@code ping}. Without a list, only shards are optional. */
+  /** Reads the result of {@code ping}. Without a list, shards and moves each have a flag. */
   static Parts of(JsonNode ping) throws IOException {
     Set<String> known = new TreeSet<>(ALL.declared);
     if (!ping.path("parts").isArray()) {
-      known.removeIf(part -> part.equals("shards") && !ping.path("shards").asBoolean());
+      known.removeIf(
+          part -> Set.of("shards", "move").contains(part) && !ping.path(part).asBoolean());
       return new Parts(known);
     }
     List<String> parts = ping.get("parts").valueStream().map(JsonNode::asText).toList();

@@ -50,9 +50,9 @@ class PartsTest {
   void driverWithoutAListCanOmitOnlyShards() throws IOException {
     Set<String> declared = read("{}").declared();
     assertEquals(
-        List.of("shards"),
-        Parts.ALL.declared().stream().filter(p -> !declared.contains(p)).toList());
-    assertEquals(Parts.ALL, read("{\"shards\":true}"));
+        List.of("move", "shards"),
+        Parts.ALL.declared().stream().sorted().filter(p -> !declared.contains(p)).toList());
+    assertEquals(Parts.ALL, read("{\"shards\":true,\"move\":true}"));
   }
 
   @Test

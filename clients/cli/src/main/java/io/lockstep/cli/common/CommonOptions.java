@@ -72,7 +72,11 @@ public final class CommonOptions {
 
   Lockstep.Builder settings(Invocation invocation) {
     SettingsFile file = SettingsFile.find(configFile, invocation);
-    Lockstep.Builder builder = Lockstep.builder().environment(Map.of()).withoutLogging();
+    String keepOrder = invocation.variable("LOCKSTEP_KEEP_ORDER");
+    Lockstep.Builder builder =
+        Lockstep.builder()
+            .environment(keepOrder == null ? Map.of() : Map.of("LOCKSTEP_KEEP_ORDER", keepOrder))
+            .withoutLogging();
     String urls =
         first(endpoints, invocation.variable("LOCKSTEP_ENDPOINTS"), file.get("endpoints"));
     if (urls != null) {

@@ -35,6 +35,7 @@ public final class Api implements AutoCloseable {
   final Routes routes;
   final Outage outage;
   final LeaderRoute leader;
+  final Mover mover;
   final Credentials credentials;
   final Cleanups cleanups;
   private final Settings settings;
@@ -50,6 +51,7 @@ public final class Api implements AutoCloseable {
     this.routes = new Routes(settings, log, threads.tasks);
     this.outage = new Outage(settings.clock());
     this.leader = new LeaderRoute(this);
+    this.mover = new Mover(this);
     this.credentials = new Credentials(settings, settings.sslContext(), log, threads.tasks);
     this.cleanups = new Cleanups(this);
   }

@@ -64,6 +64,9 @@ final class Call {
     this.outageEnd = clock.nanos() + request.outageMax.toNanos();
     this.end = nextEnd();
     this.headers = new LinkedHashMap<>(request.headers);
+    if (api.mover.isMovable()) {
+      headers.put("Lockstep-Movable", "true");
+    }
     this.route = api.routes.current();
     this.waitEnd = clock.nanos() + request.wait.toNanos();
     this.patient = !request.wait.isZero() || !request.outageMax.isZero();
@@ -257,6 +260,7 @@ final class Call {
       throws InterruptedException {
     Attempt attempt = new Attempt(api, route, share, this::timeLeft);
     long began = System.nanoTime();
+    int moves = api.mover.moves();
     lacksSocket = false;
     try {
       ResponseStream stream = clusters.send(attempt, withRemainingWait(), headers, used);
@@ -274,9 +278,10 @@ final class Call {
       }
       T result = reader.read(stream, attempt.sentAt());
       served(attempt.route());
-      if (result instanceof Response) {
+      if (result instanceof Response && moves == api.mover.moves()) {
         api.routes.prove(attempt.route());
       }
+      api.mover.observe(stream);
       return result;
     } catch (IOException e) {
       maybeApplied |= attempt.wasSent();

@@ -183,6 +183,14 @@ final class ConnectionPool {
     }
   }
 
+  void closeIdleExcept(Route kept) {
+    for (Connection connection : idle) {
+      if (!connection.route.equals(kept)) {
+        closeIfIdle(connection);
+      }
+    }
+  }
+
   void closeIdle() {
     for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
       connection.close();

@@ -1,9 +1,6 @@
 package io.lockstep.client.internal;
 
-import io.lockstep.client.LockstepException;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,7 +15,9 @@ final class LeaderRoute {
   private static final int FORWARDED_WRITES_MIN = 16;
 
   private static final long SEARCH_PAUSE = Duration.ofSeconds(10).toNanos();
-  private static final long PROBE_TIMEOUT = Duration.ofSeconds(1).toNanos();
+
+  /** A client whose writes are further apart stays with the node to which it was sent. */
+  private static final long QUIET_GAP = Duration.ofSeconds(1).toNanos();
 
   /** A member of a cluster. The endpoints could belong to two clusters with the same node names. */
   private record Member(String cluster, String node) {
@@ -32,6 +31,7 @@ final class LeaderRoute {
   private final Clock clock;
   private final AtomicReference<@Nullable Route> route = new AtomicReference<>();
   private final AtomicInteger forwardedWrites = new AtomicInteger();
+  private final AtomicLong forwardedAt = new AtomicLong();
   private final AtomicLong searchAllowedAt;
 
   LeaderRoute(Api api) {
@@ -62,6 +62,10 @@ final class LeaderRoute {
       return;
     }
     forget(response.route);
+    long now = clock.nanos();
+    if (api.mover.moves() > 0 && now - forwardedAt.getAndSet(now) > QUIET_GAP) {
+      forwardedWrites.set(0);
+    }
     if (forwardedWrites.updateAndGet(count -> Math.min(count + 1, FORWARDED_WRITES_MIN))
             == FORWARDED_WRITES_MIN
         && api.routes.count() > 1
@@ -77,33 +81,15 @@ final class LeaderRoute {
   }
 
   private void search(Member leader, Route follower) {
-    Route next = follower;
-    try {
-      for (int left = api.routes.count() - 1; left > 0 && !api.isClosed(); left--) {
-        next = api.routes.after(next).updated();
-        if (leadsAt(next, leader)) {
-          route.set(next);
-          return;
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private boolean leadsAt(Route candidate, Member leader) throws InterruptedException {
-    long end = System.nanoTime() + PROBE_TIMEOUT;
-    Attempt attempt = new Attempt(api, candidate, PROBE_TIMEOUT, () -> end - System.nanoTime());
-    try (ResponseStream response =
-        attempt.send(
-            Request.get("/livez"),
-            new LinkedHashMap<>(),
-            api.credentials.get(() -> end - System.nanoTime()))) {
-      response.readAll();
-      return leader.equals(Member.of(response, "Lockstep-Node"))
-          && leader.equals(Member.of(response, "Lockstep-Leader"));
-    } catch (IOException | LockstepException e) {
-      return false; // The writes continue through the follower.
+    Route found =
+        RouteSearch.first(
+            api,
+            api.routes.except(follower),
+            probe ->
+                leader.equals(Member.of(probe, "Lockstep-Node"))
+                    && leader.equals(Member.of(probe, "Lockstep-Leader")));
+    if (found != null) {
+      route.set(found);
     }
   }
 }

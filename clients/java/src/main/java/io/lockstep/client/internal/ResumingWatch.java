@@ -34,6 +34,10 @@ final class ResumingWatch implements ApiWatch {
   private @Nullable String resetReason;
   private @Nullable Long overQuotaSince;
   private boolean outageLogged;
+
+  /** The moves of the client before the present connection. */
+  private int moves;
+
   private Json stateItems = Json.array();
 
   private ResumingWatch(Api api, Target target, @Nullable String lease) {
@@ -70,6 +74,10 @@ final class ResumingWatch implements ApiWatch {
       ResponseStream current = stream;
       if (current == null) {
         reconnect();
+        continue;
+      }
+      if (position >= 0 && moves != api.mover.moves()) {
+        disconnect(current);
         continue;
       }
       Json frame = read(current);
@@ -130,6 +138,7 @@ final class ResumingWatch implements ApiWatch {
   }
 
   private void connect(boolean demandCluster) throws InterruptedException {
+    moves = api.mover.moves();
     ResponseStream opened;
     try {
       opened = api.open(request(demandCluster));

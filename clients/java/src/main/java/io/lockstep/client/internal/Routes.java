@@ -46,6 +46,22 @@ final class Routes {
     proven.set(route);
   }
 
+  void moveTo(Route route) {
+    current.set(route);
+    proven.set(route);
+  }
+
+  /** Returns a new list of the routes that follow this one. */
+  List<Route> except(Route route) {
+    List<Route> others = new ArrayList<>();
+    Route next = route;
+    for (int left = count() - 1; left > 0; left--) {
+      next = after(next).updated();
+      others.add(next);
+    }
+    return others;
+  }
+
   void disprove(Route failed) {
     Route known = proven.get();
     if (known != null && known.updated().equals(failed.updated())) {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param token the token at the start
  * @param tokenSource gives the present token, if that can change
  * @param logger null if the client logs nothing
+ * @param keepsOrder whether the client stays at its node when that asks it to move
  */
 public record Settings(
     List<String> endpoints,
@@ -36,7 +37,8 @@ public record Settings(
     Clock clock,
     Resolver resolver,
     Resources resources,
-    System.@Nullable Logger logger)
+    System.@Nullable Logger logger,
+    boolean keepsOrder)
     implements ClientSettings {
   private static final List<String> DEFAULT_ENDPOINTS =
       List.of("127.0.0.1:8400", "127.0.0.1:8401", "127.0.0.1:8402");
@@ -65,15 +67,27 @@ public record Settings(
         clock,
         resolver,
         resources,
-        logger);
+        logger,
+        keepsOrder);
   }
 
   @Override
   public Settings withSocket(Path file) {
     List<String> socket = List.of(Endpoint.UNIX + file);
     return new Settings(
-        socket, null, null, null, timeout, owner, null, onQueued, clock, resolver, resources,
-        logger);
+        socket,
+        null,
+        null,
+        null,
+        timeout,
+        owner,
+        null,
+        onQueued,
+        clock,
+        resolver,
+        resources,
+        logger,
+        keepsOrder);
   }
 
   boolean usesTls() {
@@ -240,7 +254,8 @@ public record Settings(
           clock,
           resolver,
           resources,
-          logger);
+          logger,
+          flag(environment, "LOCKSTEP_KEEP_ORDER"));
     }
   }
 
@@ -261,6 +276,15 @@ public record Settings(
   private static @Nullable String variable(Map<String, String> environment, String name) {
     String value = environment.get(name);
     return value == null || value.isBlank() ? null : value;
+  }
+
+  private static boolean flag(Map<String, String> environment, String name) {
+    String value = variable(environment, name);
+    String word = value == null ? "false" : value.strip().toLowerCase(Locale.ROOT);
+    if (!word.equals("true") && !word.equals("false")) {
+      throw new IllegalArgumentException(name + " is '" + word + "'. Give true or false.");
+    }
+    return word.equals("true");
   }
 
   private static @Nullable Path path(Map<String, String> environment, String name) {
