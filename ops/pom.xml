@@ -14,6 +14,11 @@
   <name>Lockstep ops</name>
   <description>The process: configuration, wiring, life cycle, metrics, command line.</description>
 
+  <properties>
+    <!-- These tests check the priority of the optimizing compiler, and the allocations of its code. -->
+    <jvm.tier>4</jvm.tier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lockstep</groupId>
