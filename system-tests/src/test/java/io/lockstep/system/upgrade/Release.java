@@ -35,10 +35,9 @@ public enum Release implements Launcher.Version {
   FIFTH(Level.FIFTH),
   SIXTH(Level.SIXTH);
 
-  /** Matches the file names of the jars of which a release has its own. */
+  /** The jars of which each release has its own. The fourth needs the present {@code parsers}. */
   private static final Pattern MODULE =
-      Pattern.compile(
-          "(lockstep-parsers|raft-core|statemachine-kv|http-api|etcd-api|zookeeper-api|ops)-.*");
+      Pattern.compile("(raft-core|statemachine-kv|http-api|etcd-api|zookeeper-api|ops)-.*");
 
   /** Options for Chronicle Queue, and for a short run. */
   private static final List<String> JVM_OPTIONS =
