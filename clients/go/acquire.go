@@ -35,9 +35,10 @@ type acquisition struct {
 
 	failOnDeadlock bool
 
-	end    time.Duration // of the wait
-	queued bool          // The client has created the lease, so a release does not end it.
-	warned bool
+	end     time.Duration // of the wait
+	queued  bool          // The client has created the lease, so a release does not end it.
+	warned  bool
+	retried bool
 }
 
 func (a *acquisition) subject() string { return fmt.Sprintf("%s %q", a.kind.noun, a.name) }
@@ -87,6 +88,10 @@ func (a *acquisition) acquire(ctx context.Context) (granted leased, err error) {
 		switch {
 		case a.left() <= 0:
 			return granted, err
+		case details(err).Is(ErrBusy) && a.warned && !a.retried:
+			// The holder may be this client's lost grant, whose release has also waited for the cluster.
+			a.retried = true
+			sleep(ctx, min(a.left(), retryPause))
 		case details(err).Is(ErrBusy): // errors.Is would also match the cause of a context.
 			a.queued = true
 		case isTemporary(err) || details(err).Is(ErrLost):
@@ -197,7 +202,7 @@ func (a *acquisition) pause(ctx context.Context, err error) {
 		a.warned = true
 		a.client.warn("the wait goes on after a failure", a.kind.name, a.name, "error", err)
 	}
-	sleep(ctx, min(a.left(), max(retryPause, a.client.outage.pause(a.client.now()))))
+	a.client.outage.sleep(ctx, min(a.left(), max(retryPause, a.client.outage.pause(a.client.now()))))
 }
 
 func (a *acquisition) notGranted(ctx context.Context) error {

@@ -57,7 +57,9 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 	}
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) {
 		connected.Store(true)
-		endTurn()
+		if k.Wait > 0 { // The next call can reuse the connection of a short one.
+			endTurn()
+		}
 		connecting.Stop()
 	}}
 	request, err := c.httpRequest(httptrace.WithClientTrace(ctx, trace), k, limit)
@@ -132,6 +134,9 @@ func (k *call) exchange(over *connection, request *http.Request, into *Response)
 	raw, err := over.transport.RoundTrip(request)
 	if err != nil {
 		return err
+	}
+	if k.isRenewal && !raw.Close {
+		over.client.renewer.socket.Store(over.socket.Load())
 	}
 	into.Status, into.Header = raw.StatusCode, raw.Header
 	var body io.Reader = raw.Body

@@ -10,7 +10,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -99,6 +98,13 @@ func (c *Client) send(ctx context.Context, k *call) (response *Response, err err
 
 func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Duration) (*Response, error) {
 	k.route, k.failures = c.routes.first(k.isRenewal), map[route]error{}
+	if k.isRenewal && !c.pool.hasConnection(k.route) {
+		k.route = c.routes.first(false) // The node may have closed it for a restart.
+	}
+	if !k.isStream && k.Wait == 0 {
+		c.shortCalls.Add(1)
+		defer c.shortCalls.Add(-1)
+	}
 	end, cluster := timeoutEnd, c.cluster.current()
 	for moves, logins := 0, 0; ctx.Err() == nil; {
 		if k.key != "" && !k.maybeApplied {
@@ -143,7 +149,11 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 				if k.trustsNoNode() {
 					return nil, k.giveUp(ctx)
 				}
-				pause(c.backoff(ctx, k, moves/count, lastStart-c.now()))
+				left := lastStart - c.now()
+				c.outage.sleep(ctx, min(left, c.backoff(ctx, k, moves/count, left)))
+				if found := c.routes.first(false); !k.isUpkeep && c.pool.hasConnection(found) {
+					k.route = found // Another call has found a node meanwhile.
+				}
 			}
 		case refusal.Code == "rate-limited": // A change of nodes would evade the limit.
 			pause(refusal.retryAfter() + jitter(retryPause))
@@ -159,28 +169,13 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 	return nil, k.giveUp(ctx)
 }
 
-// awaitTurn keeps the calls of a client from beginning a handshake each when the nodes return.
-// It reports false if the time of the call ends first.
-func (c *Client) awaitTurn(ctx context.Context, k *call, lastStart time.Duration) bool {
-	if k.isUpkeep || !c.outage.isLong(c.now()) {
-		return true
-	}
-	if !c.reconnect.tryTake() {
-		waiting, cancel := context.WithTimeout(ctx, lastStart-c.now())
-		defer cancel()
-		if !c.reconnect.take(waiting) {
-			return false
-		}
-		k.route = c.routes.first(false) // The previous call may have found a node.
-	}
-	k.endTurn = sync.OnceFunc(c.reconnect.give)
-	return true
-}
-
 // served ignores renewals and releases, because an overloaded node may serve nothing else.
 func (c *Client) served(k *call) {
 	if !k.isUpkeep {
 		c.outage.end()
+	}
+	if k.endTurn != nil && !k.isProbe {
+		c.routes.moveTo(k.route)
 	}
 }
 

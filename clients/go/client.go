@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"lockstep.invalid/lockstep/clients/go/internal/config"
@@ -34,6 +35,9 @@ type Client struct {
 	// Each kind of request has its own slots, so a renewal never queues behind a call.
 	calls, upkeep, polls, newPolls slots
 	reconnect                      slots // has the one call that connects in a long outage
+
+	shortCalls  atomic.Int32 // those in progress that neither wait nor stream
+	watchesFrom atomic.Int64 // the earliest time at which a watch connects
 
 	open          context.Context // ends with Close
 	close         context.CancelCauseFunc

@@ -32,6 +32,8 @@ type connection struct {
 type socket struct {
 	net.Conn
 	ready, closed atomic.Bool
+	openedAt      time.Time
+	dialed        <-chan struct{} // is closed when the handshake has ended
 }
 
 func (s *socket) Close() error {
@@ -61,7 +63,7 @@ func (c *connection) dial(ctx context.Context, network, address string) (net.Con
 	if err != nil {
 		return nil, err
 	}
-	s := &socket{Conn: plain}
+	s := &socket{Conn: plain, openedAt: time.Now(), dialed: ctx.Done()}
 	c.socket.Store(s)
 	if c.route.url.Scheme != "https" {
 		s.ready.Store(true)
@@ -73,6 +75,10 @@ func (c *connection) dial(ctx context.Context, network, address string) (net.Con
 		return nil, err
 	}
 	s.ready.Store(true)
+	if now := c.client.now(); c.client.outage.isLong(now) && c.client.shortCalls.Load() > 0 {
+		// The node's queue is that long, and the other clients in it still need their grants.
+		c.client.watchesFrom.Store(int64(now + time.Since(s.openedAt)))
+	}
 	if c.client.pool.refresh(c) {
 		c.client.routes.offer(c.route)
 	}

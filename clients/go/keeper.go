@@ -28,6 +28,7 @@ type keeper struct {
 	failure  error // of the last renewal
 	renewing bool
 	askedAt  time.Duration // the start of the last renewal or hedge
+	calmAt   time.Duration // Until this time, hurry has no further effect.
 }
 
 // keep starts the renewals of a lease, or of the grant on it if there is an acquisition.
@@ -90,6 +91,16 @@ func (k *keeper) isDue(now time.Duration) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return !k.renewing && now >= k.expiry.renewAt
+}
+
+// hurry repeats a recent renewal. A stopping node closes the connection just after one,
+// so that the client has the whole TTL for the handshake with the next node.
+func (k *keeper) hurry(now time.Duration) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if e := &k.expiry; now-e.start < e.ttl/8 && now >= k.calmAt {
+		e.renewAt, k.calmAt = now, now+e.ttl/3
+	}
 }
 
 // beginRenewal reports whether the caller must renew, and record the result.

@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"time"
@@ -8,6 +9,9 @@ import (
 
 // A route keeps this many handshakes whose requests have ended: for a renewal and a watch.
 const lateHandshakesMax = 2
+
+// A node ends a handshake that has waited this long.
+const handshakeWaitMax = 10 * time.Second
 
 // A pool has the connections without a request. While the client has a lease,
 // the newest one of each route serves only renewals and releases.
@@ -47,6 +51,35 @@ func (p *pool) take(k *call) *connection {
 	c := p.idle[found]
 	p.idle = slices.Delete(p.idle, found, found+1)
 	return c
+}
+
+// hasConnection reports whether a request to the route needs no new handshake.
+func (p *pool) hasConnection(to route) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.ContainsFunc(p.idle, func(c *connection) bool {
+		return c.route.endpoint == to.endpoint && (to.address == "" || c.route == to) && c.isReady()
+	})
+}
+
+// awaitHandshake waits for a handshake whose request has ended, and returns its route if it succeeds.
+// A node that has just returned serves its queue in order, so a new handshake would end later.
+func (p *pool) awaitHandshake(ctx context.Context) (route, bool) {
+	var late *connection
+	p.mu.Lock()
+	if i := slices.IndexFunc(p.idle, (*connection).isOpen); i >= 0 && !p.idle[i].isReady() {
+		late = p.idle[i]
+	}
+	p.mu.Unlock()
+	if late == nil {
+		return route{}, false
+	}
+	select {
+	case <-ctx.Done():
+	case <-late.socket.Load().dialed:
+	case <-time.After(time.Until(late.socket.Load().openedAt.Add(handshakeWaitMax))):
+	}
+	return late.route, late.isReady()
 }
 
 // give takes back a connection that has responded, or has not got its request.

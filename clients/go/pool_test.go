@@ -120,3 +120,45 @@ func TestOnlyOneCallConnectsAfterALongOutage(t *testing.T) {
 	first.Wait()
 	wantEqual(t, hellos.Load(), 2)
 }
+
+func TestCallAfterALongOutageWaitsForTheEarlierHandshake(t *testing.T) {
+	var hellos atomic.Int32
+	ctx, cancel := context.WithCancel(t.Context())
+	admitted := make(chan struct{})
+	c, _ := onTLSMocks(t, func() {
+		hellos.Add(1)
+		cancel()
+		<-admitted
+	}, func(http.ResponseWriter, *http.Request) {})
+	c.outage.pause(c.now() - 2*shortOutageMax)
+	c.outage.pause(c.now())
+	request := Request{Method: "GET", Path: "/v1/any"}
+	_, err := c.Do(ctx, request)
+	wantError(t, err, context.Canceled)
+	c.routes.failOver(c.routes.first(false))
+	_, err = c.send(t.Context(), &call{Request: request, limit: 300 * time.Millisecond})
+	close(admitted)
+	wantError(t, err, ErrUnavailable)
+	wantEqual(t, hellos.Load(), 1)
+}
+
+func TestConnectionThatClosesAfterARenewalIsReplacedAtOnce(t *testing.T) {
+	renewals := make(chan struct{}, 8)
+	c := onMock(t, func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"ttl_ms":3600000,"renew_after_ms":1200000,"expires_in_ms":3600000}`)
+		renewals <- struct{}{}
+	})
+	due := leaseTimes{TTL: 3_600_000, ExpiresIn: 3_600_000}.from(c.now())
+	k := c.keep(t.Context(), "a lease", leased{lease: "1", expiry: due}, nil)
+	defer k.stop()
+	<-renewals
+	for k.times() == due {
+		sleep(t.Context(), tick)
+	}
+	c.pool.discardAll()
+	select {
+	case <-renewals:
+	case <-time.After(time.Minute):
+		t.Error("the client waits for its next regular renewal")
+	}
+}

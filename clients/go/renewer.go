@@ -22,6 +22,7 @@ const (
 type renewer struct {
 	client        *Client
 	bulkAllowedAt atomic.Int64
+	socket        atomic.Pointer[socket] // of the last renewal
 
 	mu      sync.Mutex
 	keepers map[*keeper]bool
@@ -62,6 +63,11 @@ func (r *renewer) tick() {
 	r.mu.Lock()
 	keepers := slices.Collect(maps.Keys(r.keepers))
 	r.mu.Unlock()
+	if s := r.socket.Load(); s != nil && s.closed.Load() && r.socket.CompareAndSwap(s, nil) {
+		for _, k := range keepers {
+			k.hurry(now)
+		}
+	}
 	if int64(now) >= r.bulkAllowedAt.Load() {
 		size = bulkMax
 	}

@@ -27,6 +27,7 @@ type Credentials struct {
 	reading sync.Mutex // guards the fields below
 	readAt  time.Duration
 	pem     string
+	key     string
 }
 
 // Credentials reads the files for the first time.
@@ -142,6 +143,9 @@ func (s *Credentials) readFolder() error {
 		files[i] = trim(string(content))
 	}
 	authority, certificate, key := files[0], files[1], files[2]
+	if authority != "" && s.pem == authority+certificate && s.key == key {
+		return nil // Parsing costs more than a renewal.
+	}
 	next := &tls.Config{RootCAs: x509.NewCertPool()}
 	if !next.RootCAs.AppendCertsFromPEM([]byte(authority)) {
 		return errors.New("ca.crt has no certificate")
@@ -154,7 +158,7 @@ func (s *Credentials) readFolder() error {
 		}
 		next.Certificates = []tls.Certificate{pair}
 	}
-	if s.pem != authority+certificate {
+	if s.key = key; s.pem != authority+certificate {
 		// A resumed session would keep the previous certificate.
 		next.ClientSessionCache = tls.NewLRUClientSessionCache(0)
 		s.pem = authority + certificate
