@@ -8,6 +8,7 @@ import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.http.tls.ClientPortTls;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -21,6 +22,12 @@ public final class Connection {
   private final int limitReached;
   private final Set<Exchange> exchanges = LinkedHashSet.newLinkedHashSet(1);
   private long idleSinceNanos;
+  private boolean hasRenewed;
+  private long renewedNanos;
+
+  /** A third of the default TTL, until the client has renewed twice. */
+  private long renewalPeriodNanos = TimeUnit.SECONDS.toNanos(5);
+
   private boolean sawRequest;
   private boolean closeWhenIdle;
   private boolean dismissed;
@@ -187,5 +194,19 @@ public final class Connection {
   private boolean canTimeOut() {
     boolean staysOpen = http2 != null && http2.isEstablished() && limitReached == 0;
     return exchanges.isEmpty() && !socket.isLingering() && !staysOpen;
+  }
+
+  void renewed(long nowNanos) {
+    if (hasRenewed) {
+      renewalPeriodNanos = nowNanos - renewedNanos;
+    }
+    hasRenewed = true;
+    renewedNanos = nowNanos;
+    loop.renewed(this);
+  }
+
+  /** The expected time of the client's next renewal; empty if it has sent none here. */
+  OptionalLong nextRenewalNanos() {
+    return hasRenewed ? OptionalLong.of(renewedNanos + renewalPeriodNanos) : OptionalLong.empty();
   }
 }

@@ -314,7 +314,7 @@ public final class Exchange {
   }
 
   void renewed() {
-    loop.renewed(connection);
+    connection.renewed(serverContext().nodeInfo().nanoTime());
   }
 
   void dismiss() {

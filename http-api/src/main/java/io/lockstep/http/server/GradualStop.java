@@ -1,30 +1,44 @@
 package io.lockstep.http.server;
 
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Ends the connections of a stopping node at an even rate, so that the other nodes do not get all
- * their handshakes at once. Owned by the loop.
+ * their handshakes at once. If possible, a holder leaves just after a renewal, when it has the most
+ * time to find another node. Owned by the loop.
  */
 public final class GradualStop {
   /** Docker kills a container 10 s after SIGTERM, and the other steps of a stop need time too. */
-  public static final long MILLIS_MAX = 5_000;
+  public static final long MILLIS_MAX = 8_000;
 
   /** The other nodes can take this many connections at once. */
   private static final int AT_ONCE_MAX = 100;
 
   private static final long MILLIS_PER_CONNECTION = 5;
 
-  private final SequencedMap<Object, Runnable> left;
-  private final int total;
+  /** A renewal that is expected this close to the end may come too late. */
+  private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** The action that ends each connection. */
+  private final SequencedMap<Object, Runnable> left = new LinkedHashMap<>();
+
+  /** The connections that will not renew before the end. */
+  private final SequencedSet<Object> quiet = new LinkedHashSet<>();
+
+  /** The connections that have renewed since the last step, and whether they will again. */
+  private final Map<Object, Boolean> renewed = new LinkedHashMap<>();
+
   private final long endNanos;
   private final long periodNanos;
+  private int total;
 
-  /** {@code endings} has the action that ends each connection. */
-  GradualStop(SequencedMap<Object, Runnable> endings, long nowNanos, long millis) {
-    this.left = endings;
-    this.total = endings.size();
+  GradualStop(long nowNanos, long millis) {
     this.periodNanos = TimeUnit.MILLISECONDS.toNanos(millis);
     this.endNanos = nowNanos + periodNanos;
   }
@@ -34,20 +48,46 @@ public final class GradualStop {
     return Math.clamp((connections - AT_ONCE_MAX) * MILLIS_PER_CONNECTION, 0, MILLIS_MAX);
   }
 
-  /** Lets this connection end next: its client now has the most time to find another node. */
-  void renewed(Object connection) {
-    Runnable ending = left.get(connection);
-    if (ending != null) {
-      left.putFirst(connection, ending);
+  /** Adds a connection, with the expected time of its next renewal. */
+  void add(Object connection, OptionalLong renewalNanos, Runnable ending) {
+    left.put(connection, ending);
+    total++;
+    if (renewalNanos.isEmpty() || !isInTime(renewalNanos.getAsLong())) {
+      quiet.add(connection);
     }
+  }
+
+  void renewed(Object connection, long nextRenewalNanos) {
+    renewed.put(connection, isInTime(nextRenewalNanos));
+  }
+
+  /** A client whose renewal was overdue at the beginning has probably given up its lease. */
+  private boolean isInTime(long renewalNanos) {
+    long beforeEnd = endNanos - renewalNanos;
+    return beforeEnd > SLACK_NANOS && beforeEnd < periodNanos + 2 * SLACK_NANOS;
   }
 
   /** Ends the connections that are due. Returns whether none is left. */
   public boolean advance(long nowNanos) {
     long staying = total * Math.max(0, endNanos - nowNanos) / periodNanos;
-    while (left.size() > staying) {
-      left.pollFirstEntry().getValue().run();
+    renewed.forEach(
+        (connection, renewsAgain) -> {
+          if (!renewsAgain || left.size() > staying) {
+            end(connection);
+          }
+        });
+    renewed.clear();
+    while (left.size() > staying && (staying == 0 || !quiet.isEmpty())) {
+      end(quiet.isEmpty() ? left.firstEntry().getKey() : quiet.getFirst());
     }
     return left.isEmpty();
+  }
+
+  private void end(Object connection) {
+    quiet.remove(connection);
+    Runnable ending = left.remove(connection);
+    if (ending != null) {
+      ending.run();
+    }
   }
 }

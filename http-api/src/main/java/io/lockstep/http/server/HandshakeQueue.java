@@ -1,5 +1,7 @@
 package io.lockstep.http.server;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,6 +31,9 @@ public final class HandshakeQueue {
   /** More waiting clients than this are a fleet, and not probes or operators. */
   static final int FEW = 16;
 
+  /** The node is overloaded if {@link #FEW} clients give up within this time. */
+  private static final long OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   /** A start that takes longer waits for other members, and leaves the processors idle. */
   static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
@@ -43,6 +48,10 @@ public final class HandshakeQueue {
   private final Map<String, Address> addresses = new HashMap<>();
   private final Waiting admitted = new Waiting();
   private BooleanSupplier isStarting = () -> false;
+
+  private final LastFew arrivals = new LastFew();
+  private final LastFew abandoned = new LastFew();
+
   private int steps;
   private boolean scheduled;
 
@@ -66,6 +75,7 @@ public final class HandshakeQueue {
     Address from =
         addresses.computeIfAbsent(address, _ -> new Address(new HashSet<>(), new Waiting()));
     from.others.entries.add(entry);
+    arrivals.add(entry.sinceNanos);
     admitNext(from);
     return entry;
   }
@@ -77,6 +87,9 @@ public final class HandshakeQueue {
       return false;
     }
     boolean wasWaiting = from.others.entries.remove(entry) || admitted.entries.remove(entry);
+    if (wasWaiting) {
+      abandoned.add(nanoTime.getAsLong());
+    }
     from.admitted.remove(entry);
     admitNext(from);
     if (from.admitted.isEmpty()) {
@@ -109,9 +122,11 @@ public final class HandshakeQueue {
   }
 
   private boolean holdsFleet() {
-    return admitted.entries.size() > FEW
-        && nanoTime.getAsLong() - createdNanos < START_NANOS_MAX
-        && isStarting.getAsBoolean();
+    long now = nanoTime.getAsLong();
+    int waiting = admitted.entries.size();
+    // A single client that polls has only one handshake at a time.
+    boolean isFleet = waiting > FEW || waiting > 1 && arrivals.areAfter(now - LATE_NANOS);
+    return isFleet && now - createdNanos < START_NANOS_MAX && isStarting.getAsBoolean();
   }
 
   /** The loop also calls this periodically, because no event reports the end of a start. */
@@ -136,15 +151,33 @@ public final class HandshakeQueue {
 
   /**
    * In a lasting overload, the order of arrival would serve only clients that are about to give up.
-   * So the newest client then gets three of four places.
+   * So the newest client gets three of four places while many clients give up. A burst that all
+   * clients outlast keeps its order, which gives the shortest maximum wait.
    */
-  private static final class Waiting {
+  private final class Waiting {
     final SequencedSet<Entry> entries = new LinkedHashSet<>();
     private long taken;
 
     Entry take(long nowNanos) {
-      boolean isLate = nowNanos - entries.getFirst().sinceNanos > LATE_NANOS;
+      boolean manyGiveUp = abandoned.areAfter(nowNanos - OVERLOAD_NANOS);
+      boolean isLate = manyGiveUp && nowNanos - entries.getFirst().sinceNanos > LATE_NANOS;
       return ++taken % 4 != 0 && isLate ? entries.removeLast() : entries.removeFirst();
+    }
+  }
+
+  /** The times of the last {@link #FEW} events of one kind. */
+  private static final class LastFew {
+    private final Deque<Long> nanos = new ArrayDeque<>();
+
+    void add(long nowNanos) {
+      nanos.addLast(nowNanos);
+      if (nanos.size() > FEW) {
+        nanos.removeFirst();
+      }
+    }
+
+    boolean areAfter(long sinceNanos) {
+      return nanos.size() == FEW && nanos.getFirst() - sinceNanos > 0;
     }
   }
 }

@@ -12,11 +12,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -182,17 +181,22 @@ public final class HttpLoop {
   /** Begins to send the clients to other nodes. Each is served until its turn. */
   public GradualStop stopGradually(long nowNanos, long millis) {
     stopAnnounced = true;
-    SequencedMap<Object, Runnable> endings = new LinkedHashMap<>();
-    connections.forEach(connection -> endings.put(connection, connection::dismiss));
-    otherConnections.forEach(protocol -> protocol.get().forEach(one -> endings.put(one, one)));
-    endings.replaceAll((_, ending) -> () -> attempt("ending a connection", ending));
-    gradualStop = new GradualStop(endings, nowNanos, millis);
-    return gradualStop;
+    GradualStop stop = new GradualStop(nowNanos, millis);
+    for (Connection one : connections) {
+      stop.add(one, one.nextRenewalNanos(), () -> attempt("ending a connection", one::dismiss));
+    }
+    for (Supplier<List<Runnable>> protocol : otherConnections) {
+      for (Runnable one : protocol.get()) {
+        stop.add(one, OptionalLong.empty(), () -> attempt("ending a connection", one));
+      }
+    }
+    gradualStop = stop;
+    return stop;
   }
 
   void renewed(Connection connection) {
     if (gradualStop != null) {
-      gradualStop.renewed(connection);
+      gradualStop.renewed(connection, connection.nextRenewalNanos().orElseThrow());
     }
   }
 

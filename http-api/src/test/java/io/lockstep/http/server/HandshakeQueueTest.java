@@ -62,8 +62,18 @@ class HandshakeQueueTest {
   void lastingOverloadPrefersTheNewestButDoesNotStarveTheOldest() {
     IntStream.range(0, 100).forEach(this::add);
     now += HandshakeQueue.LATE_NANOS + 1;
+    IntStream.range(0, HandshakeQueue.FEW).forEach(i -> queue.remove(add(100 + i)));
     turns.remove().run();
     assertEquals(List.of(99, 98, 97, 0), begun.subList(0, 4));
+  }
+
+  @Test
+  void burstKeepsItsOrderWhileItsClientsKeepWaiting() {
+    IntStream.range(0, 100).forEach(this::add);
+    now += HandshakeQueue.LATE_NANOS + 1;
+    queue.remove(add(100));
+    turns.remove().run();
+    assertEquals(List.of(0, 1, 2, 3), begun.subList(0, 4));
   }
 
   @Test

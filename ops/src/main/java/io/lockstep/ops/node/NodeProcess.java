@@ -167,7 +167,7 @@ public final class NodeProcess {
 
   /**
    * Transfers leadership, ends open requests, and closes the log. The time limits of these steps
-   * add up to six seconds. Many clients take up to five more. Then waits up to half a second until
+   * add up to six seconds. Many clients take up to eight more. Then waits up to half a second until
    * the audit log is written.
    */
   public void stop() {
