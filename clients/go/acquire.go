@@ -35,10 +35,9 @@ type acquisition struct {
 
 	failOnDeadlock bool
 
-	end     time.Duration // of the wait
-	queued  bool          // The client has created the lease, so a release does not end it.
-	warned  bool
-	retried bool
+	end    time.Duration // of the wait
+	queued bool          // The client has created the lease, so a release does not end it.
+	warned bool
 }
 
 func (a *acquisition) subject() string { return fmt.Sprintf("%s %q", a.kind.noun, a.name) }
@@ -74,6 +73,7 @@ func (a *acquisition) abandon(lease string) {
 func (a *acquisition) acquire(ctx context.Context) (granted leased, err error) {
 	a.end = a.client.now() + min(a.wait, forever)
 	for {
+		a.awaitCleanUps(ctx)
 		if a.queued {
 			granted, err = a.queue(ctx)
 		} else { // This needs only one request, and no permission for leases.
@@ -88,10 +88,6 @@ func (a *acquisition) acquire(ctx context.Context) (granted leased, err error) {
 		switch {
 		case a.left() <= 0:
 			return granted, err
-		case details(err).Is(ErrBusy) && a.warned && !a.retried:
-			// The holder may be this client's lost grant, whose release has also waited for the cluster.
-			a.retried = true
-			sleep(ctx, min(a.left(), retryPause))
 		case details(err).Is(ErrBusy): // errors.Is would also match the cause of a context.
 			a.queued = true
 		case isTemporary(err) || details(err).Is(ErrLost):
@@ -99,6 +95,15 @@ func (a *acquisition) acquire(ctx context.Context) (granted leased, err error) {
 		default:
 			return granted, err
 		}
+	}
+}
+
+// awaitCleanUps lets the release of a lost grant find the first node after a long outage.
+// Otherwise the client would queue behind its own grant, which takes a lease and a second connection.
+func (a *acquisition) awaitCleanUps(ctx context.Context) {
+	c := a.client
+	for c.abandoned.Load() > 0 && c.outage.isLong(c.now()) && a.left() > c.config.Timeout && ctx.Err() == nil {
+		c.outage.sleep(ctx, yieldPause)
 	}
 }
 

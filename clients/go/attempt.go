@@ -89,6 +89,9 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 	if !c.cluster.accept(response.Header) {
 		return nil, errReplaced
 	}
+	if k.endTurn != nil && response.Status < 500 && response.isFromNode() {
+		c.routes.moveTo(k.route) // The next call in turn reuses this connection.
+	}
 	if !response.isSuccess() {
 		return nil, response.refusal()
 	}

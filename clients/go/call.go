@@ -174,9 +174,6 @@ func (c *Client) served(k *call) {
 	if !k.isUpkeep {
 		c.outage.end()
 	}
-	if k.endTurn != nil && !k.isProbe {
-		c.routes.moveTo(k.route)
-	}
 }
 
 // backoff returns the pause after a round. A long one leaves time for a last round.

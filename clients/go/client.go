@@ -37,6 +37,7 @@ type Client struct {
 	reconnect                      slots // has the one call that connects in a long outage
 
 	shortCalls  atomic.Int32 // those in progress that neither wait nor stream
+	abandoned   atomic.Int32 // the grants and leases whose end is still to be sent
 	watchesFrom atomic.Int64 // the earliest time at which a watch connects
 
 	open          context.Context // ends with Close

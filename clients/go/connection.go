@@ -25,6 +25,7 @@ type connection struct {
 
 	// pool.mu guards these.
 	idleSince time.Time
+	wasUsed   bool
 	suspect   bool // It has outlived a failure only because renewals need it.
 }
 
@@ -75,7 +76,7 @@ func (c *connection) dial(ctx context.Context, network, address string) (net.Con
 		return nil, err
 	}
 	s.ready.Store(true)
-	if now := c.client.now(); c.client.outage.isLong(now) && c.client.shortCalls.Load() > 0 {
+	if now := c.client.now(); c.client.outage.isLong(now) && c.client.hasShortCalls() {
 		// The node's queue is that long, and the other clients in it still need their grants.
 		c.client.watchesFrom.Store(int64(now + time.Since(s.openedAt)))
 	}

@@ -85,13 +85,14 @@ func (c *Client) create(ctx context.Context, request Request, ttl time.Duration,
 			}
 		}
 		return c.tryEnd(ending(stored.Lease))
-	})
+	}, func() {})
 	return created, err
 }
 
 // abandon ends a lease or grant, in the background if necessary.
 func (c *Client) abandon(ttl time.Duration, ending Request) {
-	c.cleanUp(ttl, func() bool { return c.tryEnd(ending) })
+	c.abandoned.Add(1)
+	c.cleanUp(ttl, func() bool { return c.tryEnd(ending) }, func() { c.abandoned.Add(-1) })
 }
 
 func (c *Client) tryEnd(ending Request) bool {
@@ -103,11 +104,12 @@ func (c *Client) tryEnd(ending Request) bool {
 func isSettled(err error) bool { return !isTemporary(err) && details(err).Status != 401 }
 
 // cleanUp repeats try until it reports true, the lease has expired, or the client is closed.
-func (c *Client) cleanUp(ttl time.Duration, try func() bool) {
+func (c *Client) cleanUp(ttl time.Duration, try func() bool, ended func()) {
 	first, tried := context.WithCancel(context.Background())
 	end := c.now() + ttl + arrivalMax
 	go func() {
 		defer tried()
+		defer ended()
 		for !try() && c.now() < end {
 			tried()
 			if !sleep(c.open, jitter(time.Second)) {

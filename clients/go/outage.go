@@ -12,7 +12,7 @@ const (
 	outageMemory = time.Minute
 	// In a longer outage, only one call at a time tries to connect.
 	shortOutageMax = 5 * time.Second
-	watchYield     = time.Second / 2
+	yieldPause     = time.Second
 )
 
 // An outage is the time for which all calls have failed. It lets the pauses grow across calls.
@@ -70,7 +70,7 @@ func (o *outage) sleep(ctx context.Context, d time.Duration) {
 func (c *Client) awaitTurn(ctx context.Context, k *call, lastStart time.Duration) bool {
 	k.endTurn = nil
 	for k.isStream && c.delaysWatches() {
-		if c.now() >= lastStart || !sleep(ctx, watchYield) {
+		if c.now() >= lastStart || !sleep(ctx, yieldPause) {
 			return false
 		}
 		k.route = c.routes.first(false)
@@ -96,8 +96,10 @@ func (c *Client) awaitTurn(ctx context.Context, k *call, lastStart time.Duration
 	return true
 }
 
+func (c *Client) hasShortCalls() bool { return c.shortCalls.Load()+c.abandoned.Load() > 0 }
+
 // delaysWatches lets the other calls go first after a long outage. A watch keeps its connection for itself.
 func (c *Client) delaysWatches() bool {
 	return int64(c.now()) < c.watchesFrom.Load() ||
-		c.outage.isLong(c.now()) && c.shortCalls.Load() > 0 && !c.pool.hasConnection(c.routes.first(false))
+		c.outage.isLong(c.now()) && c.hasShortCalls() && !c.pool.hasConnection(c.routes.first(false))
 }

@@ -67,10 +67,11 @@ func (p *pool) hasConnection(to route) bool {
 func (p *pool) awaitHandshake(ctx context.Context) (route, bool) {
 	var late *connection
 	p.mu.Lock()
-	if i := slices.IndexFunc(p.idle, (*connection).isOpen); i >= 0 && !p.idle[i].isReady() {
+	if i := slices.IndexFunc(p.idle, func(c *connection) bool { return c.isOpen() && !c.wasUsed }); i >= 0 {
 		late = p.idle[i]
 	}
 	p.mu.Unlock()
+
 	if late == nil {
 		return route{}, false
 	}
@@ -97,7 +98,7 @@ func (p *pool) give(given *connection) {
 	}
 	keep := room > 0 && given.isOpen() && p.client.open.Err() == nil
 	if keep {
-		given.idleSince, given.suspect = time.Now(), false
+		given.idleSince, given.suspect, given.wasUsed = time.Now(), false, ready
 		p.idle = slices.Insert(p.idle, 0, given)
 	}
 	p.mu.Unlock()

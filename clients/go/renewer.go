@@ -36,8 +36,14 @@ func (r *renewer) add(k *keeper) {
 		running, stop := context.WithCancel(context.Background())
 		r.keepers, r.stop = map[*keeper]bool{}, stop
 		go func() {
-			for sleep(running, tick) {
-				r.tick()
+			ticks := time.Tick(tick)
+			for {
+				select {
+				case <-running.Done():
+					return
+				case <-ticks:
+					r.tick()
+				}
 			}
 		}()
 	}
@@ -58,8 +64,24 @@ func (r *renewer) hasLeases() bool {
 	return len(r.keepers) > 0
 }
 
+// isIdle keeps the usual tick cheap.
+func (r *renewer) isIdle(now time.Duration) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for k := range r.keepers {
+		if e := k.times(); now >= min(e.renewAt, e.doubtAt) || k.running.Err() != nil {
+			return false
+		}
+	}
+	s := r.socket.Load()
+	return s == nil || !s.closed.Load()
+}
+
 func (r *renewer) tick() {
 	now, size := r.client.now(), 1
+	if r.isIdle(now) {
+		return
+	}
 	r.mu.Lock()
 	keepers := slices.Collect(maps.Keys(r.keepers))
 	r.mu.Unlock()

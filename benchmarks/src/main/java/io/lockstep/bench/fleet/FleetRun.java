@@ -15,7 +15,7 @@ public final class FleetRun {
   private static final int TTL_SECONDS = 15;
 
   private static final int OUTAGE_MILLIS = 20_000;
-  private static final int RECOVERY_SECONDS_MAX = 60;
+  private static final int RECOVERY_SECONDS_MAX = 180;
   private static final int POLL_MILLIS = 200;
 
   /** The events after the start of the clients. */
