@@ -92,7 +92,8 @@ final class SendWindow {
     period.windowFull(now);
     long limit = limit(now);
     long sent = 0;
-    while (bytesInFlight.get() < limit && (next = take(now)) != null) {
+    while ((bytesInFlight.get() < limit || period.hasRoomBehindDisk())
+        && (next = take(now)) != null) {
       send(next);
       held.decrementAndGet();
       sent += next.payload.length();
@@ -161,6 +162,7 @@ final class SendWindow {
     private Slot(int bytes) {
       this.bytes = bytes;
       bytesInFlight.addAndGet(bytes);
+      period.bytesInFlight.addAndGet(bytes);
     }
 
     /** Ids from the leader's memory need no commit, so their time says nothing about one. */
@@ -180,8 +182,11 @@ final class SendWindow {
     }
 
     private void free(int committedBytes) {
-      if (free.compareAndSet(false, true)
-          && (bytesInFlight.getAndAdd(-bytes) >= BYTES_MIN || held.get() > 0)) {
+      if (!free.compareAndSet(false, true)) {
+        return;
+      }
+      period.bytesInFlight.addAndGet(-bytes);
+      if (bytesInFlight.getAndAdd(-bytes) >= BYTES_MIN || held.get() > 0) {
         bytesCommitted.addAndGet(committedBytes);
         drain.schedule();
       }

@@ -205,6 +205,22 @@ class HealthyHoldersTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void disksSlowAndLinkFree(long seed) {
+    try (HoldersRun run = new HoldersRun("disksSlowAndLinkFree", seed)) {
+      List<Integer> follower = run.allBut(run.leader()).subList(0, 1);
+      run.slowDisks(SECOND);
+      run.script.runFor(5 * SECOND);
+      run.writers.start(follower, WRITERS, 20_000, 0);
+      run.measure(8 * SECOND);
+      run.assertUndisturbed(follower);
+      run.assertFewPutsFail();
+      // Without a window, each writer would complete a put in two forces.
+      run.assertPutsUseHalfOf(WRITERS * 20_000L / 2);
+    }
+  }
+
   private static void writeLightly(HoldersRun run) {
     run.writers.start(ALL, 6, 100, 100 * MILLI);
   }

@@ -179,6 +179,11 @@ final class HoldersRun implements AutoCloseable {
         "puts use " + putRate() + " of " + bytesPerSecond + " bytes/s");
   }
 
+  void assertFewPutsFail() {
+    long failed = puts.size() - count(ALL, Outcome.OK);
+    assertTrue(failed * 10 <= puts.size(), failed + " of " + puts.size() + " puts have failed");
+  }
+
   long elections() {
     return term - firstTerm;
   }
