@@ -29,7 +29,7 @@ final class ImportBody {
         new ImportedNode(
             required(json, "path", json.text("path")),
             json.bytes("data", "data_base64"),
-            Objects.requireNonNullElse(acl(json), Acl.OPEN.entries()),
+            Objects.requireNonNullElse(unmaskedAcl(json), Acl.OPEN.entries()),
             json.integer("czxid", 0),
             json.integer("mzxid", 0),
             json.integer("pzxid", 0),
@@ -48,6 +48,18 @@ final class ImportBody {
   static @Nullable List<AclEntry> acl(JsonBody json) {
     List<JsonBody> acl = json.objects("acl", ACL_ENTRIES_MAX);
     return acl == null ? null : acl.stream().map(ImportBody::entry).toList();
+  }
+
+  /** As {@link #acl}, for an ACL that a person may have copied from a response. */
+  static @Nullable List<AclEntry> unmaskedAcl(JsonBody json) {
+    List<AclEntry> acl = acl(json);
+    if (acl != null && acl.stream().anyMatch(entry -> entry.identity().isMasked())) {
+      throw json.refuse(
+          "acl",
+          "has x in place of a digest, which no password matches. Give the real digest,"
+              + " or the scheme auth together with the credentials");
+    }
+    return acl;
   }
 
   static int counter(JsonBody json, String name) {

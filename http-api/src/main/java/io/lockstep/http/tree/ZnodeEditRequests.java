@@ -43,7 +43,8 @@ public final class ZnodeEditRequests {
         exchange,
         json -> {
           Bytes data = Objects.requireNonNullElse(bodies.data(json), Bytes.EMPTY);
-          List<AclEntry> acl = Objects.requireNonNullElse(ImportBody.acl(json), Acl.OPEN.entries());
+          List<AclEntry> acl =
+              Objects.requireNonNullElse(ImportBody.unmaskedAcl(json), Acl.OPEN.entries());
           boolean parents = json.bool("parents", false);
           json.finish();
           submit(
@@ -82,7 +83,7 @@ public final class ZnodeEditRequests {
         exchange,
         json -> {
           Bytes data = bodies.data(json);
-          List<AclEntry> acl = ImportBody.acl(json);
+          List<AclEntry> acl = ImportBody.unmaskedAcl(json);
           json.finish();
           if (data == null && acl == null) {
             throw JsonBody.bad("data", "is missing: give data, data_base64 or acl");

@@ -119,4 +119,18 @@ class TreeEditTest extends TreeTestBase {
         false,
         false);
   }
+
+  @Test
+  void aclWithAMaskedDigestCannotBeWrittenBack() throws IOException {
+    String acl =
+        """
+ {"acl":[{"scheme":"digest","id":"app:c2VjcmV0","rights":["write"]},
+ {"scheme":"world","id":"anyone","rights":["read","admin"]}]}""";
+    call(200, "POST", "nodes/a", acl);
+    String shown = "{\"acl\":" + get("nodes/a").get("acl") + "}";
+
+    assertTrue(call(400, "PUT", "nodes/a", shown).toString().contains("x in place of a digest"));
+    call(400, "POST", "nodes/b", shown);
+    assertEquals(0, get("nodes/a").at("/stat/aversion").asInt(-1));
+  }
 }

@@ -24,6 +24,19 @@ public record Identity(String scheme, String id) {
   /** Stands in place of the digest for a user of Lockstep. No SHA-1 has this form. */
   private static final String OF_USER = ":lockstep-user";
 
+  /** The entries of all ACLs share the texts of their schemes. */
+  public Identity {
+    scheme =
+        switch (scheme) {
+          case WORLD -> WORLD;
+          case DIGEST -> DIGEST;
+          case IP -> IP;
+          case X509 -> X509;
+          case SASL -> SASL;
+          default -> scheme;
+        };
+  }
+
   /**
    * The identity of a client that has logged in as a user of Lockstep. It has no secret, so it
    * stays the same when the password or the token changes.
@@ -43,6 +56,11 @@ public record Identity(String scheme, String id) {
     return scheme.equals(DIGEST) && colon >= 0
         ? new Identity(scheme, id.substring(0, colon) + ":x")
         : this;
+  }
+
+  /** Whether this is a result of {@link #withoutDigest} that no client can prove. */
+  public boolean isMasked() {
+    return scheme.equals(DIGEST) && id.endsWith(":x");
   }
 
   /** Has no digest, so that no log gets one. */

@@ -52,4 +52,16 @@ public final class DigestOption {
             .collect(Collectors.joining(","));
     return header.isEmpty() ? request : request.header("Lockstep-Digest", header);
   }
+
+  /** What to do about an ACL that forbids a request. */
+  public String advice() {
+    return advice(file != null);
+  }
+
+  /** As {@link #advice()}, for a request with or without credentials. */
+  public static String advice(boolean hasCredentials) {
+    return hasCredentials
+        ? "give other credentials, or run the command with --socket on a node, which overrides ACLs"
+        : "give " + NAME + ", or ask an administrator";
+  }
 }

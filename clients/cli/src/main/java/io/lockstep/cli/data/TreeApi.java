@@ -70,8 +70,7 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
           switch (e.code()) {
             case "no-such-route", "method-not-allowed" ->
                 "the node is too old for this command: upgrade the nodes";
-            case "acl-denied" ->
-                "an ACL forbids this: give " + DigestOption.NAME + ", or ask an administrator";
+            case "acl-denied" -> "an ACL forbids this: " + aclAdvice();
             case "node-not-empty" ->
                 "a node has children: 'tree delete --recursive' shows and deletes them";
             default -> throw e;
@@ -120,10 +119,7 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
     return switch (code) {
       case "no-such-route" ->
           "the node is too old for ZooKeeper's tree: upgrade the nodes, and run 'lockstep upgrade'";
-      case "acl-denied" ->
-          "the node's ACL does not let you read it: give its credentials with "
-              + DigestOption.NAME
-              + ", or ask an administrator";
+      case "acl-denied" -> "the node's ACL does not let you read it: " + aclAdvice();
       case "node-not-found" ->
           lowLevelOr("the node does not exist: 'lockstep tree history' shows a deletion");
       case "session-not-found" ->
@@ -145,9 +141,7 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
   void noteHidden(Json response, String noun) {
     if (response.number("hidden", 0) > 0) {
       output.flush();
-      output.note(
-          "ACLs hide %s: give their credentials with %s"
-              .formatted(Text.count(response.number("hidden"), noun), DigestOption.NAME));
+      output.note("ACLs hide " + Text.count(response.number("hidden"), noun) + ": " + aclAdvice());
     }
   }
 
@@ -163,5 +157,9 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
         ? otherwise
         : "the cluster is at level %s, and ZooKeeper's tree needs level %s: run 'lockstep upgrade'"
             .formatted(level, LEVEL);
+  }
+
+  String aclAdvice() {
+    return DigestOption.advice(!credentials.isEmpty());
   }
 }

@@ -196,8 +196,8 @@ public final class TreeEditCommands {
             ExitStatus.NO_PERMISSION,
             "nothing was deleted, because ACLs protect "
                 + Text.count(preview.number("denied"), "node")
-                + ": give "
-                + DigestOption.NAME);
+                + ": "
+                + digest.advice());
       }
     }
 

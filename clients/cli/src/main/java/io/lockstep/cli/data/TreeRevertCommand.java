@@ -174,12 +174,12 @@ public final class TreeRevertCommand extends ClusterCommand {
     }
   }
 
-  private static String reason(String code) {
+  private String reason(String code) {
     return switch (code) {
       case "node-changed" -> "it has changed after the preview";
       case "ephemeral" -> "an ephemeral node has its path now";
       case "parent-missing" -> "its parent is ephemeral, or does not return";
-      case "acl-denied" -> "an ACL forbids the change, so give " + DigestOption.NAME;
+      case "acl-denied" -> "an ACL forbids the change, so " + digest.advice();
       default -> code;
     };
   }
