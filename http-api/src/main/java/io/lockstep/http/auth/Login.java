@@ -1,8 +1,8 @@
 package io.lockstep.http.auth;
 
 import io.lockstep.raft.bytes.Bytes;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ public record Login(
     String password,
     long deadlineNanos,
     Consumer<Verdict> callback,
-    @Nullable BooleanSupplier proof) {
+    @Nullable Supplier<Proof> proof) {
   public Login(
       Origin origin, Bytes hash, String password, long deadlineNanos, Consumer<Verdict> callback) {
     this(origin, hash, password, deadlineNanos, callback, null);
@@ -26,12 +26,20 @@ public record Login(
 
   /** An attempt of another mechanism, such as SASL. The same limits apply to it. */
   public static Login withProof(
-      Origin origin, BooleanSupplier proof, long deadlineNanos, Consumer<Verdict> callback) {
+      Origin origin, Supplier<Proof> proof, long deadlineNanos, Consumer<Verdict> callback) {
     return new Login(origin, Bytes.EMPTY, "", deadlineNanos, callback, proof);
   }
 
   /** The user name that a client sends, and the client's address. */
   public record Origin(String user, String address) {}
+
+  /** The result of another mechanism's check. */
+  public enum Proof {
+    CORRECT,
+    WRONG,
+    /** It is wrong, but has tested no guess of a password. So it counts against no limit. */
+    NO_GUESS
+  }
 
   /** The result of an attempt. */
   public enum Verdict {

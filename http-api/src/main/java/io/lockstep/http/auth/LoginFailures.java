@@ -1,8 +1,11 @@
 package io.lockstep.http.auth;
 
+import io.lockstep.raft.bytes.Bytes;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Counts wrong passwords, and limits them. Within a minute, an address may send 10 for each user.
@@ -18,7 +21,7 @@ final class LoginFailures {
   /** The user name under which failures for all users are counted. No real user has it. */
   private static final String ALL_USERS = "";
 
-  private record Count(long sinceNanos, int failures) {}
+  private record Count(long sinceNanos, int failures, List<Bytes> guesses) {}
 
   /** The oldest count comes first. */
   private final SequencedMap<Login.Origin, Count> counts = new LinkedHashMap<>();
@@ -29,27 +32,51 @@ final class LoginFailures {
     return failures(origin, nowNanos) < limit;
   }
 
-  /** Counts a password that was checked and is wrong. */
-  void add(Login.Origin origin, long nowNanos) {
-    increment(origin, nowNanos);
-    increment(allUsersAt(origin), nowNanos);
+  /** Whether this password has already counted as wrong. Its repetition is no further guess. */
+  boolean isRepeated(Login.Origin origin, Bytes guess, long nowNanos) {
+    return !guess.isEmpty() && current(origin, nowNanos).guesses().contains(guess);
+  }
+
+  /**
+   * Counts a password that was checked and is wrong.
+   *
+   * @param guess its digest; empty if the mechanism hides it
+   */
+  void add(Login.Origin origin, Bytes guess, long nowNanos) {
+    increment(origin, guess, nowNanos);
+    increment(allUsersAt(origin), Bytes.EMPTY, nowNanos);
     while (counts.size() > ENTRIES_MAX) {
       counts.pollFirstEntry();
     }
   }
 
-  private void increment(Login.Origin origin, long nowNanos) {
-    Count count = counts.get(origin);
-    if (count == null || isOver(count, nowNanos)) {
-      counts.putLast(origin, new Count(nowNanos, 1));
-    } else {
-      counts.put(origin, new Count(count.sinceNanos(), count.failures() + 1));
+  /** Lets a correct login cancel a failure of its origin, while the address is below its limit. */
+  void forgiveOne(Login.Origin origin, long nowNanos) {
+    Count count = current(origin, nowNanos);
+    if (count.failures() > 0 && failures(allUsersAt(origin), nowNanos) < PER_ADDRESS) {
+      counts.put(origin, new Count(count.sinceNanos(), count.failures() - 1, count.guesses()));
     }
   }
 
+  private void increment(Login.Origin origin, Bytes guess, long nowNanos) {
+    Count count = current(origin, nowNanos);
+    List<Bytes> guesses =
+        guess.isEmpty()
+            ? count.guesses()
+            : Stream.concat(count.guesses().stream(), Stream.of(guess)).toList();
+    if (count.sinceNanos() == nowNanos) {
+      counts.remove(origin);
+    }
+    counts.put(origin, new Count(count.sinceNanos(), count.failures() + 1, guesses));
+  }
+
   private int failures(Login.Origin origin, long nowNanos) {
+    return current(origin, nowNanos).failures();
+  }
+
+  private Count current(Login.Origin origin, long nowNanos) {
     Count count = counts.get(origin);
-    return count == null || isOver(count, nowNanos) ? 0 : count.failures();
+    return count == null || isOver(count, nowNanos) ? new Count(nowNanos, 0, List.of()) : count;
   }
 
   private static Login.Origin allUsersAt(Login.Origin origin) {

@@ -1,7 +1,9 @@
 package io.lockstep.http.auth;
 
 import io.lockstep.http.auth.Login.Origin;
+import io.lockstep.http.auth.Login.Proof;
 import io.lockstep.http.auth.Login.Verdict;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -9,7 +11,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the password of each login is checked. Owned by one thread, see {@link Threads}.
@@ -88,11 +91,22 @@ public final class LoginQueue {
   private void refuseUnknownUser(Login login) {
     long now = threads.nanoTime();
     if (failuresOfUnknownUsers.allows(login.origin(), now)) {
-      failuresOfUnknownUsers.add(login.origin(), now);
-      threads.after(hashNanos, () -> login.callback().accept(Verdict.WRONG));
+      Bytes guess = guessOf(login);
+      if (!failuresOfUnknownUsers.isRepeated(login.origin(), guess, now)) {
+        failuresOfUnknownUsers.add(login.origin(), guess, now);
+      }
+      refuseLater(login);
     } else {
       login.callback().accept(Verdict.TOO_MANY);
     }
+  }
+
+  private void refuseLater(Login login) {
+    threads.after(hashNanos, () -> login.callback().accept(Verdict.WRONG));
+  }
+
+  private Bytes guessOf(Login login) {
+    return login.proof() == null ? passwords.digest(login.hash(), login.password()) : Bytes.EMPTY;
   }
 
   private void add(Login login) {
@@ -135,6 +149,8 @@ public final class LoginQueue {
         answerFirst(queue, Verdict.TIMED_OUT);
       } else if (isKnown && passwords.isCached(login.hash(), login.password())) {
         answerFirst(queue, Verdict.CORRECT);
+      } else if (failures.isRepeated(origin, guessOf(login), threads.nanoTime())) {
+        refuseLater(removeFirst(queue));
       } else {
         Login first = login;
         threads.onHasher(() -> hash(first, queue, isKnown));
@@ -152,44 +168,63 @@ public final class LoginQueue {
    */
   private void hash(Login login, Waiting queue, boolean missedCache) {
     long start = threads.nanoTime();
-    Verdict verdict = Verdict.TIMED_OUT;
+    Proof checked = null;
     try {
       if (missedCache || !isLate(login)) {
-        BooleanSupplier proof = login.proof();
-        boolean isCorrect =
-            proof == null
-                ? passwords.matches(login.hash(), login.password())
-                : proof.getAsBoolean();
-        verdict = isCorrect ? Verdict.CORRECT : Verdict.WRONG;
+        checked = check(login);
       }
     } finally {
-      Verdict result = verdict;
+      Proof result = checked;
       long nanos = threads.nanoTime() - start;
       threads.onOwner(() -> hashed(login.origin(), queue, result, nanos));
     }
   }
 
-  private void hashed(Origin origin, Waiting queue, Verdict verdict, long nanos) {
-    if (verdict == Verdict.WRONG) {
-      failures.add(origin, threads.nanoTime());
-      hashNanos = queue.logins.element().proof() == null ? nanos : hashNanos;
-    } else if (verdict == Verdict.CORRECT) {
+  private Proof check(Login login) {
+    Supplier<Proof> proof = login.proof();
+    if (proof != null) {
+      return proof.get();
+    }
+    return passwords.matches(login.hash(), login.password()) ? Proof.CORRECT : Proof.WRONG;
+  }
+
+  /** {@code result} is null if the login was not checked in time. */
+  private void hashed(Origin origin, Waiting queue, @Nullable Proof result, long nanos) {
+    Login login = queue.logins.element();
+    if (result == Proof.WRONG) {
+      failures.add(origin, guessOf(login), threads.nanoTime());
+      hashNanos = login.proof() == null ? nanos : hashNanos;
+    } else if (result == Proof.CORRECT) {
+      if (login.proof() != null) {
+        // Each proof differs, so an instance with a wrong password looks like one that guesses.
+        failures.forgiveOne(origin, threads.nanoTime());
+      }
       knownOrigins.addLast(origin);
       if (knownOrigins.size() > KNOWN_ORIGINS_MAX) {
         knownOrigins.removeFirst();
       }
     }
-    answerFirst(queue, verdict);
+    answerFirst(
+        queue,
+        switch (result) {
+          case null -> Verdict.TIMED_OUT;
+          case CORRECT -> Verdict.CORRECT;
+          case WRONG, NO_GUESS -> Verdict.WRONG;
+        });
     advance(origin, queue);
   }
 
   private void answerFirst(Waiting queue, Verdict verdict) {
+    removeFirst(queue).callback().accept(verdict);
+  }
+
+  private Login removeFirst(Waiting queue) {
     Login login = queue.logins.remove();
     queue.weight -= weight(login);
     weight -= weight(login);
     weightByAddress.computeIfPresent(
         login.origin().address(), (_, sum) -> sum == weight(login) ? null : sum - weight(login));
-    login.callback().accept(verdict);
+    return login;
   }
 
   private boolean isLate(Login login) {

@@ -61,7 +61,8 @@ public final class PasswordCheck {
     return verified.contains(digest(hash, password));
   }
 
-  private Bytes digest(Bytes hash, String password) {
+  /** Identifies a pair, and tells nothing about the password. */
+  Bytes digest(Bytes hash, String password) {
     try {
       Mac mac = Mac.getInstance(DIGEST);
       mac.init(key);

@@ -26,6 +26,7 @@ class LoginQueueTest {
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private long now;
   private int hashes;
+  private int guesses;
 
   private final LoginQueue queue =
       new LoginQueue(
@@ -58,13 +59,17 @@ class LoginQueueTest {
     }
   }
 
-  /** Starts logins, and returns the list that gets their verdicts. No user "nobody..." exists. */
+  /**
+   * Starts logins, and returns the list that gets their verdicts. No user "nobody..." exists. Each
+   * "guess" differs.
+   */
   private List<Verdict> start(int count, String user, String address, String password) {
     List<Verdict> verdicts = new ArrayList<>();
     Bytes hash = user.startsWith("nobody") ? Bytes.EMPTY : Bytes.utf8(user);
     for (int i = 0; i < count; i++) {
       Login.Origin origin = new Login.Origin(user, address);
-      queue.submit(new Login(origin, hash, password, now + TIMEOUT_NANOS, verdicts::add));
+      String sent = password.equals("guess") ? password + ++guesses : password;
+      queue.submit(new Login(origin, hash, sent, now + TIMEOUT_NANOS, verdicts::add));
     }
     return verdicts;
   }
@@ -138,7 +143,7 @@ class LoginQueueTest {
 
   @Test
   void unknownUserGetsTheSameVerdictsAsAWrongPasswordAfterADelay() {
-    List<Verdict> verdicts = start(11, "nobody", HOST, RIGHT);
+    List<Verdict> verdicts = start(11, "nobody", HOST, "guess");
     assertEquals(List.of(TOO_MANY), verdicts);
     timers.forEach(Runnable::run);
     assertEquals(10, Collections.frequency(verdicts, WRONG));
@@ -187,5 +192,38 @@ class LoginQueueTest {
     assertEquals(List.of(CORRECT), start(1, "app", HOST, RIGHT));
     hashAll();
     assertEquals(CORRECT, logIn("late", HOST, RIGHT));
+  }
+
+  @Test
+  void repeatedWrongPasswordCountsOnceAlsoForAnUnknownUser() {
+    for (String user : List.of("app", "nobody")) {
+      List<Verdict> verdicts = start(300, user, HOST, "old");
+      hashAll();
+      while (!timers.isEmpty()) {
+        timers.remove().run();
+      }
+      assertEquals(Collections.nCopies(300, WRONG), verdicts);
+    }
+    assertEquals(1, hashes);
+    assertEquals(CORRECT, logIn("app", HOST, RIGHT));
+  }
+
+  @Test
+  void correctProofsCancelWrongOnesUpToTheLimitOfTheAddress() {
+    for (int i = 0; i < 200; i++) {
+      assertEquals(WRONG, prove(Login.Proof.NO_GUESS));
+      assertEquals(CORRECT, prove(Login.Proof.CORRECT));
+      assertEquals(WRONG, prove(Login.Proof.WRONG));
+    }
+    assertEquals(TOO_MANY, prove(Login.Proof.WRONG));
+  }
+
+  private Verdict prove(Login.Proof proof) {
+    List<Verdict> verdicts = new ArrayList<>();
+    queue.submit(
+        Login.withProof(
+            new Login.Origin("app", HOST), () -> proof, now + TIMEOUT_NANOS, verdicts::add));
+    hashAll();
+    return verdicts.getFirst();
   }
 }

@@ -55,7 +55,7 @@ final class JaasSecrets implements Supplier<SaslSecrets> {
   /** Reads the file again. If it is not valid, the earlier secrets stay. */
   void reload() {
     try {
-      secrets = read(file);
+      secrets = read(file).after(secrets);
       lastProblem = "";
     } catch (IOException e) {
       String problem = String.valueOf(e.getMessage());

@@ -10,8 +10,8 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.User;
 import io.lockstep.kv.tree.Session;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The user of one connection: that of its login, or else of its certificate. Owned by the loop. */
@@ -93,7 +93,10 @@ public final class ClientUser {
 
   /** Runs a check within the limits on logins. Calls {@code then} on any thread. */
   public void checkProof(
-      String account, BooleanSupplier proof, long deadlineNanos, Consumer<Login.Verdict> then) {
+      String account,
+      Supplier<Login.Proof> proof,
+      long deadlineNanos,
+      Consumer<Login.Verdict> then) {
     port.control
         .passwordWorkers()
         .check(Login.withProof(new Login.Origin(account, address), proof, deadlineNanos, then));

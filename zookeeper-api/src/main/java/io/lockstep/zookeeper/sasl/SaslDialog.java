@@ -31,6 +31,7 @@ public final class SaslDialog {
   private @Nullable Bytes reply;
   private String account = "";
   private String failure = "";
+  private boolean hasOldPassword;
 
   /** The protocol names no mechanism, but only DIGEST-MD5 begins with an empty token. */
   public SaslDialog(SaslRules rules, Bytes firstToken) {
@@ -58,6 +59,12 @@ public final class SaslDialog {
   /** Takes the next token, and returns whether it is right. May read files. */
   public boolean accept(Bytes token) {
     account = accountOf(token);
+    String replaced = secrets.replaced().get(account);
+    hasOldPassword = replaced != null && new DigestResponse(token.utf8()).isMadeWith(replaced);
+    if (hasOldPassword) {
+      failure = "it still has the password that --zookeeper-jaas has replaced";
+      return false;
+    }
     try {
       byte[] next =
           Subject.callAs(
@@ -122,5 +129,10 @@ public final class SaslDialog {
   /** Why the last token was not accepted. */
   public String failure() {
     return failure;
+  }
+
+  /** Whether the last token may have tested a password. Only the KDC sees those of Kerberos. */
+  public boolean mayBeGuess() {
+    return kerberos == null && !hasOldPassword;
   }
 }

@@ -94,10 +94,17 @@ final class SaslLogin {
       isChecking = true;
       connection.access.user.checkProof(
           "sasl " + steps.accountOf(token),
-          () -> steps.accept(token),
+          () -> prove(steps, token),
           shared.nanoTime() + Submitter.attemptNanos(session.timeoutMillis()),
           result -> shared.loop.execute(() -> connection.run(() -> verdict = result)));
     }
+  }
+
+  private static Login.Proof prove(SaslDialog steps, Bytes token) {
+    if (steps.accept(token)) {
+      return Login.Proof.CORRECT;
+    }
+    return steps.mayBeGuess() ? Login.Proof.WRONG : Login.Proof.NO_GUESS;
   }
 
   private boolean complete(
