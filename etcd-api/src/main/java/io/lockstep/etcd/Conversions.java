@@ -19,7 +19,12 @@ final class Conversions {
 
   /** Returns a view of {@code bytes}, so that a message holds no copy of a value. */
   static ByteString toByteString(Bytes bytes) {
-    return bytes.isEmpty() ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(bytes.asBuffer());
+    ByteString view = ByteString.EMPTY;
+    for (Bytes piece : bytes.pieces()) {
+      view =
+          piece.isEmpty() ? view : view.concat(UnsafeByteOperations.unsafeWrap(piece.asBuffer()));
+    }
+    return view;
   }
 
   static KeyValue toKeyValue(KeyRecord record) {

@@ -39,7 +39,7 @@ record RunningNode(Coordinator coordinator, ClusterDirectory directory) implemen
 
   @Override
   public long compactedRevision() {
-    return coordinator.view().compactedRevision();
+    return coordinator.view().events().grantsCompacted();
   }
 
   @Override

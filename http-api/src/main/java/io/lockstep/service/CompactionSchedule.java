@@ -51,14 +51,17 @@ final class CompactionSchedule {
   Command.@Nullable Compact due(KvView view, long nowNanos) {
     long now = clusterTimeMillis(view, nowNanos);
     KvView aged = view.at(now);
-    long target = wasLowered(view, now) ? aged.compactionTargetByQuota() : aged.compactionTarget();
-    long revisions = target - view.compactedRevision();
+    Command.Compact due = wasLowered(view, now) ? aged.compactionByQuota() : aged.compaction();
+    long revisions =
+        Math.max(
+            due.revision() - view.compactedRevision(),
+            due.grantsRevision() - view.events().grantsCompacted());
     if (revisions < BATCH_REVISIONS
         && (revisions <= 0 || nowNanos - compactedAtNanos <= BATCH_NANOS)) {
       return null;
     }
     compactedAtNanos = nowNanos;
-    return new Command.Compact(target);
+    return due;
   }
 
   /** A lower bound of the cluster time. The time of the view stands still in an idle cluster. */

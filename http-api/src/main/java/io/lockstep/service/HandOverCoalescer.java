@@ -1,5 +1,6 @@
 package io.lockstep.service;
 
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockRelease;
@@ -103,7 +104,8 @@ final class HandOverCoalescer {
 
   /** Proposes a request for a lock or an election of etcd's API. */
   void enqueue(Proposal acquisition, EtcdEnqueue command) {
-    propose(acquisition, command.isBehindWaiters(parts.views().get().events().keys()));
+    KvView view = parts.views().get();
+    propose(acquisition, !view.isUnloaded() && command.isBehindWaiters(view.events().keys()));
   }
 
   private @Nullable Waiter nextWaiter(LockRelease command) {

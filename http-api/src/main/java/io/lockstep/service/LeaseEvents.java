@@ -28,7 +28,7 @@ final class LeaseEvents {
   boolean forEachLease(KvView view, Consumer<LeaseId> consumer) {
     EventLog log = view.events();
     long head = view.revision();
-    if (seenRevision < view.compactedRevision()) {
+    if (seenRevision < log.grantsCompacted()) {
       seenRevision = head;
       return false;
     }

@@ -10,6 +10,7 @@ import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.spi.ChunkSource;
+import io.lockstep.raft.spi.Heap;
 import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
 import io.lockstep.raft.spi.StateSnapshot;
@@ -25,6 +26,7 @@ import java.io.IOException;
 public final class KvStateMachine implements StateMachine<AppliedResult> {
   private final EntryApplier applier;
   private final Runnable onPublish;
+  private final Heap heap;
   private volatile Listener listener = (term, result, log, revisionBefore) -> {};
   private State state = State.EMPTY;
   private long accessIndex;
@@ -42,6 +44,12 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
 
   /** Creates a state machine with the given {@code rules}, so that tests can replace them. */
   public KvStateMachine(Runnable onPublish, SafetyRules rules) {
+    this(onPublish, rules, Heap.UNLIMITED);
+  }
+
+  /** Creates a state machine that keeps two states only if they fit into {@code heap}. */
+  public KvStateMachine(Runnable onPublish, SafetyRules rules, Heap heap) {
+    this.heap = heap;
     this.onPublish = onPublish;
     applier = new EntryApplier(rules);
   }
@@ -102,7 +110,17 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
 
   @Override
   public void restore(ChunkSource chunks) throws IOException {
+    // The new state can fill the quota, and requests and the collector need room too.
+    if (state.usedBytes() + state.limits().quotaBytes() > heap.bytesMax() / 3 * 2) {
+      state = state.unloaded();
+      publish();
+    }
     state = KvSnapshot.read(chunks);
+  }
+
+  @Override
+  public boolean isShortOfMemory() {
+    return heap.isNearlyFull().getAsBoolean();
   }
 
   /** The state that was published last. */

@@ -24,6 +24,7 @@ import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.key.KeyListing;
+import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.RangePage;
 import io.lockstep.kv.lease.LeaseListing;
 import io.lockstep.kv.lease.LeaseView;
@@ -106,17 +107,21 @@ public final class KvView {
     return state.log().compacted();
   }
 
-  /**
-   * The revision that a {@code Compact} command should compact up to, to keep the history within
-   * its limits. Equals {@link #compactedRevision} if no compaction is needed.
-   */
-  public long compactionTarget() {
-    return state.compactionTarget(false, knownMillis());
+  /** The command that keeps the history within its limits. It may remove nothing. */
+  public Command.Compact compaction() {
+    return state.compaction(false, knownMillis());
   }
 
-  /** Like {@link #compactionTarget}, but lets the history use the free space of the quota. */
-  public long compactionTargetByQuota() {
-    return state.compactionTarget(true, knownMillis());
+  /** Like {@link #compaction}, but lets the history use the free space of the quota. */
+  public Command.Compact compactionByQuota() {
+    return state.compaction(true, knownMillis());
+  }
+
+  /**
+   * Whether the node has dropped the keys, the znodes and the history, to make room for a snapshot.
+   */
+  public boolean isUnloaded() {
+    return state.keys() == KeySpace.UNLOADED;
   }
 
   /** See {@link State#historyShortfallMillis}. */

@@ -62,12 +62,12 @@ class ContractEtcdCompactionTest {
     cluster.setLimit(Limit.QUOTA_BYTES, QUOTA_BYTES);
     write(60);
     cluster.after(60_000).tick();
-    long byShare = cluster.view().compactionTarget();
+    long byShare = cluster.view().compaction().revision();
     assertTrue(byShare > 30, "the history exceeds a quarter of the quota");
     cluster.apply(Done.class, new EtcdCompact(5));
-    assertEquals(4, cluster.view().compactionTarget());
+    assertEquals(4, cluster.view().compaction().revision());
     cluster.after(541_000).tick();
-    assertEquals(byShare, cluster.view().compactionTarget());
+    assertEquals(byShare, cluster.view().compaction().revision());
   }
 
   @Test
@@ -75,7 +75,7 @@ class ContractEtcdCompactionTest {
     cluster.setLimit(Limit.QUOTA_BYTES, QUOTA_BYTES);
     cluster.apply(Done.class, new EtcdCompact(1));
     write(200);
-    cluster.apply(new Compact(cluster.view().compactionTarget()));
+    cluster.apply(cluster.view().compaction());
     assertEquals(QUOTA_BYTES * 7 / 8.0 - 6_000, (double) cluster.view().usedBytes(), 6_000);
   }
 

@@ -245,8 +245,8 @@ class ContractKeysTest {
       assertEquals(new KeysDeleted(1, false), cluster.apply(delete("k" + i)));
     }
     assertTrue(cluster.view().usedBytes() > 40_000, "the history still uses the memory");
-    assertTrue(cluster.view().compactionTarget() > 0, "a compaction is due");
-    cluster.apply(new Compact(cluster.view().compactionTarget()));
+    assertTrue(cluster.view().compaction().revision() > 0, "a compaction is due");
+    cluster.apply(cluster.view().compaction());
     assertInstanceOf(KeyPut.class, cluster.apply(put("k0", "x")));
   }
 
@@ -271,14 +271,14 @@ class ContractKeysTest {
     for (int i = 0; i < 120; i++) {
       cluster.apply(put("a", "x".repeat(100)));
     }
-    assertEquals(0, cluster.view().compactionTarget(), "watches have 5 s to read them");
+    assertEquals(0, cluster.view().compaction().revision(), "watches have 5 s to read them");
     cluster.after(5_001).tick();
-    long target = cluster.view().compactionTarget();
+    long target = cluster.view().compaction().revision();
     assertTrue(target > 0, "120 revisions pass 100,000 bytes");
     cluster.apply(new Compact(cluster.revision()));
     assertEquals(target, cluster.view().compactedRevision());
     assertTrue(cluster.view().metrics().historyBytes() <= 100_000);
-    assertEquals(target, cluster.view().compactionTarget(), "no further compaction is due");
+    assertEquals(target, cluster.view().compaction().revision(), "no further compaction is due");
   }
 
   /**
@@ -291,13 +291,13 @@ class ContractKeysTest {
     for (int i = 0; i < 200; i++) {
       cluster.apply(put("a", "x".repeat(100)));
     }
-    cluster.apply(new Compact(cluster.view().compactionTarget()));
+    cluster.apply(cluster.view().compaction());
     long history = cluster.view().metrics().historyBytes();
     assertTrue(
         history <= 200_000 && history > 190_000,
         "bytes of history, which may fill half of the quota: " + history);
     cluster.apply(put("large", "x".repeat(200_000)));
-    cluster.apply(new Compact(cluster.view().compactionTarget()));
+    cluster.apply(cluster.view().compaction());
     assertTrue(cluster.view().usedBytes() <= 350_000, "room for other data remains");
   }
 
@@ -307,9 +307,9 @@ class ContractKeysTest {
     for (int i = 0; i < 10_010; i++) {
       cluster.apply(put("a", "x"));
     }
-    assertEquals(0, cluster.view().compactionTarget());
+    assertEquals(0, cluster.view().compaction().revision());
     cluster.after(3_600_001).tick();
-    assertEquals(11, cluster.view().compactionTarget());
+    assertEquals(11, cluster.view().compaction().revision());
   }
 
   @Test

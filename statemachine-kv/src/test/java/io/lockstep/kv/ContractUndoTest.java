@@ -137,7 +137,7 @@ class ContractUndoTest {
 
   private Result step(long revision, int from) {
     cluster.after(60_000).tick();
-    cluster.apply(new Command.Compact(cluster.view().compactionTarget()));
+    cluster.apply(cluster.view().compaction());
     return cluster.apply(new Command.Undo(revision, from));
   }
 
@@ -178,8 +178,8 @@ class ContractUndoTest {
     }
     assertEquals(25_000, cluster.view().metrics().keys());
     write(put("many/next", "1"));
-    assertEquals(deleted - 1, cluster.view().compactionTarget());
-    assertEquals(deleted, cluster.view().at(cluster.now + 3_600_000).compactionTarget());
+    assertEquals(deleted - 1, cluster.view().compaction().revision());
+    assertEquals(deleted, cluster.view().at(cluster.now + 3_600_000).compaction().revision());
   }
 
   @Test

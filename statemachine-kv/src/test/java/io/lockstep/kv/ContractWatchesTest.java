@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
@@ -134,7 +133,7 @@ class ContractWatchesTest {
         next(compacted);
       }
     }
-    cluster.apply(new Compact(cluster.view().compactionTarget()));
+    cluster.apply(cluster.view().compaction());
     long oldest = cluster.view().compactedRevision() + 1;
     assertTrue(oldest > 20);
     assertEquals(new Gap(oldest), next(compacted));

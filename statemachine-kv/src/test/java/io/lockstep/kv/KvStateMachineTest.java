@@ -2,21 +2,32 @@ package io.lockstep.kv;
 
 import static io.lockstep.kv.TestMachine.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Failure.MalformedCommand;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestCodec.UnknownVersion;
 import io.lockstep.kv.command.ResultCodec;
+import io.lockstep.kv.map.UnloadedException;
+import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.spi.Heap;
+import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -92,5 +103,28 @@ class KvStateMachineTest {
     one.apply(put("a", "3"));
     two.apply(put("a", "3"));
     assertNotEquals(one.view().stateHash(), two.view().stateHash(), "the histories differ");
+  }
+
+  @Test
+  void largeStateMakesRoomForASnapshotAndNeverClaimsThatAKeyIsMissing() throws IOException {
+    TestMachine source = TestMachine.newest();
+    source.setLimit(Limit.QUOTA_BYTES, 1 << 20);
+    source.apply(TestMachine.put("k", "v".repeat(400_000)));
+    LeaseId lease = source.lease(5_000);
+    List<Bytes> chunks = Chunks.of(source.machine.snapshot());
+    KvStateMachine small =
+        new KvStateMachine(() -> {}, new SafetyRules(), new Heap(2 << 20, () -> false));
+    small.restore(Chunks.source(chunks));
+    assertFalse(small.view().isUnloaded());
+
+    small.restore(Chunks.source(chunks));
+
+    KvView meanwhile = small.view();
+    assertTrue(meanwhile.isUnloaded());
+    assertNotNull(meanwhile.lease(lease, 0));
+    assertThrows(UnloadedException.class, () -> meanwhile.get(Bytes.utf8("k")));
+    assertThrows(UnloadedException.class, () -> meanwhile.tree().node("/a"));
+    small.publish();
+    assertEquals(source.view().stateHash(), small.view().stateHash());
   }
 }

@@ -356,17 +356,16 @@ final class RandomRun {
 
     void watch(KvModel model, KvView view, long bytesMax) {
       WatchCursor cursor = new WatchCursor(selection, position);
+      long compacted =
+          selection.topic() == null ? model.history.compacted : model.history.grantsCompacted();
       switch (cursor.next(view.events(), bytesMax)) {
         case WatchStep.Gap(long oldest) -> {
-          assertEquals(model.history.compacted + 1, oldest, "oldest revision");
-          assertTrue(
-              position < model.history.compacted,
-              "a gap is reported only if revisions are missing");
+          assertEquals(compacted + 1, oldest, "oldest revision");
+          assertTrue(position < compacted, "a gap is reported only if revisions are missing");
           ended = true;
         }
         case WatchStep.Changes(List<WatchStep.Frame> frames, long through, boolean more) -> {
-          assertTrue(
-              position >= model.history.compacted, "missing revisions are reported as a gap");
+          assertTrue(position >= compacted, "missing revisions are reported as a gap");
           assertEquals(expected(model, through), frames, "frames");
           assertEquals(more, through < view.revision());
           position = through;

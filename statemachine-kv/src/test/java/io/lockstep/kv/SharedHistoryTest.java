@@ -161,13 +161,13 @@ class SharedHistoryTest {
     teams.limitUsers(QuotaLimit.HISTORY_BYTES, 1);
     assertPassed(teams.apply(GREEDY, put("greedy/a", "1")));
     long used = teams.usedByGreedy(QuotaLimit.HISTORY_BYTES);
-    long history = cluster.view().events().weightBytes();
+    long before = cluster.revision();
 
     assertEquals(
         new Result.ShardsReleased(1),
         teams.apply(GREEDY, new Command.ReleaseShards(b("g"), first.lease(), List.of(moving))));
     assertEquals(
-        cluster.view().events().weightBytes() - history,
+        cluster.view().events().nominalWeightAfter(before),
         teams.usedByGreedy(QuotaLimit.HISTORY_BYTES) - used);
   }
 

@@ -152,6 +152,14 @@ public final class TestMachine {
     return b(Integer.toHexString(command.toString().hashCode()));
   }
 
+  /** Compacts as a leader would. */
+  public void compactIfDue() {
+    Command.Compact due = view().compaction();
+    if (due.revision() > view().compactedRevision() || due.grantsRevision() > 0) {
+      apply(due);
+    }
+  }
+
   public KvView view() {
     return machine.view();
   }

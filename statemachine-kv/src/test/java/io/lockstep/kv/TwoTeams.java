@@ -52,10 +52,7 @@ final class TwoTeams {
 
   private AppliedResult apply(Request request) {
     AppliedResult applied = cluster.entry(EntryKind.COMMAND, RequestCodec.encode(request));
-    long target = cluster.view().compactionTarget();
-    if (target > cluster.view().compactedRevision()) {
-      cluster.apply(new Command.Compact(target));
-    }
+    cluster.compactIfDue();
     return applied;
   }
 

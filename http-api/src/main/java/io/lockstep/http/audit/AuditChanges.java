@@ -98,7 +98,7 @@ public final class AuditChanges {
       case ChangeAccess access -> json -> writeAccess(json, access.change(), withLists).end();
       case SetLimits set -> json -> writeLimits(json, set);
       case SetQuota(Quota quota) -> json -> writeQuota(json, quota);
-      case Compact(long revision) -> change("compact", "revision", revision);
+      case Compact(long revision, _) -> change("compact", "revision", revision);
       case EtcdCompact(long revision) -> change("compact", "revision", revision);
       case Revert revert -> change("revert", "revision", revert.toRevision());
       case Undo undo -> json -> writeUndo(json, undo);

@@ -1,5 +1,6 @@
 package io.lockstep.http.cluster;
 
+import io.lockstep.http.quotas.HistorySamples;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.KeyRange;
@@ -9,6 +10,7 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.watch.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -31,7 +33,10 @@ final class HistoryWarnings {
     long shortfall = view.historyShortfallMillis();
     if (shortfall > 0) {
       warnings.add(
-          "The history reaches back only "
+          (view.events().grantsCompacted() > view.compactedRevision()
+                  ? "The history of locks"
+                  : "The history")
+              + " reaches back only "
               + (view.limits().historyMillisExpected() - shortfall) / 1_000
               + " s, but history_age_max is "
               + view.limits().historyMillisMax() / 1_000
@@ -55,13 +60,31 @@ final class HistoryWarnings {
   }
 
   private static String advice(KvView view, @Nullable Authorization reader) {
+    List<HistorySamples.Sample> samples = HistorySamples.of(view.events());
     List<HistoryWriters.Writer> writers =
-        HistoryWriters.of(view).stream()
+        HistoryWriters.of(view, samples).stream()
             .filter(writer -> isVisible(view, reader, writer.subject()))
             .limit(WRITERS_MAX)
             .toList();
     String remedies = "Raise quota_bytes, lower history_age_max, or set a budget: ";
-    int ofTree = HistoryWriters.percentOfTree(view);
+    long ofTree = HistoryWriters.percentOf(Event.OfNode.class, samples);
+    long ofLocks = HistoryWriters.percentOf(Event.OfGrant.class, samples);
+    if (ofLocks > Math.max(ofTree, HistoryWriters.percentOf(Event.OfKey.class, samples))) {
+      String names =
+          HistorySamples.locks(samples, reader).stream()
+              .limit(WRITERS_MAX)
+              .map(HistoryWarnings::describe)
+              .collect(Collectors.joining(", "));
+      String user =
+          writers.stream()
+              .map(HistoryWriters.Writer::subject)
+              .filter(subject -> subject.kind() == QuotaSubject.Kind.USER)
+              .map(HistoryWarnings::option)
+              .findFirst()
+              .orElse("--user=USER");
+      return "Locks take %s %%%s. %s%s"
+          .formatted(ofLocks, names.isEmpty() ? "" : ": " + names, remedies, command(view, user));
+    }
     if (ofTree > (writers.isEmpty() ? 0 : writers.getFirst().percent())) {
       // A prefix covers only keys, so the budget must be that of a user.
       return "Changes of ZooKeeper's tree take "
@@ -73,13 +96,20 @@ final class HistoryWarnings {
     if (writers.isEmpty()) {
       return remedies + command(view, "--prefix=PREFIX");
     }
-    QuotaSubject largest = writers.getFirst().subject();
-    String quoted = "'" + largest.name().utf8().replace("'", "'\\''") + "'";
     return writers.stream()
             .map(HistoryWarnings::describe)
             .collect(Collectors.joining(", ", "The largest writers are ", ". "))
         + remedies
-        + command(view, "--" + largest.kind().text() + "=" + quoted);
+        + command(view, option(writers.getFirst().subject()));
+  }
+
+  private static String option(QuotaSubject subject) {
+    return "--" + subject.kind().text() + "='" + subject.name().utf8().replace("'", "'\\''") + "'";
+  }
+
+  private static String describe(HistorySamples.LockShare share) {
+    return (share.isPrefix() ? "the %ss '%s*' (%s %%)" : "the %s '%s' (%s %%)")
+        .formatted(share.kind().text(), share.name().utf8(), share.percent());
   }
 
   private static String describe(HistoryWriters.Writer writer) {

@@ -30,6 +30,9 @@ public final class ChangePage {
     /** Writes a selected event into an open object. */
     void write(JsonWriter json, Event event);
 
+    /** Whether these are keys or znodes, whose history can be longer than that of the others. */
+    boolean isData();
+
     /** Writes further fields of the page. */
     default void writeTotals(JsonWriter json) {}
   }
@@ -59,7 +62,7 @@ public final class ChangePage {
 
   public ChangePage(Exchange exchange, KvView view, ChangeQuery query, @Nullable Subject subject) {
     this.exchange = exchange;
-    this.log = view.events();
+    this.log = subject == null || subject.isData() ? view.events() : view.events().completePart();
     this.query = query;
     this.subject = subject;
     first = query.firstRevision(log);
@@ -94,6 +97,9 @@ public final class ChangePage {
     while (meter.units() < end) {
       if (unread.isEmpty()) {
         revision += direction;
+        if (subject.isData()) {
+          revision = query.newestFirst() ? log.dataUpTo(revision) : log.dataFrom(revision);
+        }
         if (revision < first || revision > last) {
           send(false);
           return;

@@ -93,6 +93,10 @@ public final class ChangesResource {
 
   /** The keys or the groups with some names. */
   private record Names(ObjectKind kind, Predicate<Bytes> names) implements ChangePage.Subject {
+    @Override
+    public boolean isData() {
+      return kind == ObjectKind.KEY;
+    }
 
     @Override
     public boolean selects(Event event, WorkMeter meter) {

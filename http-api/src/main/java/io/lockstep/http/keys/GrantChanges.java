@@ -33,6 +33,11 @@ record GrantChanges(KvView view, ObjectKind kind, Predicate<Bytes> names)
     return times.outcome() != Outcome.GRANTED || isHeld(change);
   }
 
+  @Override
+  public boolean isData() {
+    return false;
+  }
+
   private boolean isHeld(Event.OfGrant start) {
     LeaseId lease = start.lease();
     GrantView grant =

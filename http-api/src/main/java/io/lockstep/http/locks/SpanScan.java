@@ -82,7 +82,7 @@ final class SpanScan {
   SpanScan(Exchange exchange, KvView view, ReportScope scope, long sinceMillis, Report report) {
     this.exchange = exchange;
     this.view = view;
-    this.log = view.events();
+    this.log = view.events().completePart();
     this.scope = scope;
     this.names = VisibleNames.of(exchange, view);
     this.sinceMillis = sinceMillis;

@@ -66,6 +66,7 @@ final class UsageReport {
       json.field("quota_bytes", view.limits().quotaBytes()).field("used_bytes", view.usedBytes());
       json.field("tree_nodes", view.tree().ownNodes())
           .field("tree_bytes", view.tree().weightBytes());
+      writeHistory();
     }
     if (isVisible(Quota.none(QuotaSubject.prefix(parent)))) {
       writeUsed(QuotaSubject.prefix(parent));
@@ -82,6 +83,17 @@ final class UsageReport {
             largestWithoutQuota(usage.foldersBelow(parent).stream().map(QuotaSubject::prefix)),
             largestWithoutQuota(users().stream()));
     return finish(largestFirst(Stream.concat(withQuota, others)).map(Row::quota).toList());
+  }
+
+  private void writeHistory() {
+    json.name("history").begin().field("bytes", view.events().weightBytes());
+    json.name("locks").beginArray();
+    for (HistorySamples.LockShare share :
+        HistorySamples.locks(HistorySamples.of(view.events()), reader)) {
+      json.begin().field("kind", share.kind().text()).field("name", share.name().utf8());
+      json.field("prefix", share.isPrefix()).field("percent", share.percent()).end();
+    }
+    json.endArray().end();
   }
 
   private static boolean overlaps(Bytes prefix, Bytes other) {

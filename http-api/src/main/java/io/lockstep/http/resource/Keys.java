@@ -7,6 +7,7 @@ import io.lockstep.http.request.PageCursor;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.Utf8;
 import io.lockstep.http.server.Exchange;
@@ -44,7 +45,14 @@ public final class Keys {
 
   /** The error for a request that reads a compacted revision. */
   public static Problem compacted(KvView view) {
-    long oldest = view.compactedRevision() + 1;
+    return compacted(view, view.compactedRevision() + 1);
+  }
+
+  /** As {@link #compacted(KvView)}, for events whose history begins at {@code oldest}. */
+  public static Problem compacted(KvView view, long oldest) {
+    if (view.isUnloaded()) {
+      return Problems.unloaded();
+    }
     return Problem.of(
             ProblemCode.COMPACTED, "that revision is no longer kept; the oldest is " + oldest)
         .with("oldest_revision", oldest);

@@ -187,6 +187,9 @@ public final class Reads {
   }
 
   private static void show(Exchange exchange, KvView view, Reading reading) {
+    if (view.isUnloaded()) {
+      throw new ProblemException(Problems.unloaded());
+    }
     exchange.errorRevision(view.revision());
     reading.read(exchange, view);
   }

@@ -9,10 +9,12 @@ import io.lockstep.http.request.PathParameter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.request.Target;
 import io.lockstep.http.tls.ClientIdentity;
+import io.lockstep.kv.map.UnloadedException;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 import io.vertx.core.buffer.Buffer;
@@ -296,6 +298,8 @@ public final class Exchange {
       }
     } catch (ProblemException e) {
       problem(e.problem());
+    } catch (UnloadedException _) {
+      problem(Problems.unloaded());
     } catch (RuntimeException e) {
       record.bug(e);
       response.problem(

@@ -191,6 +191,8 @@ public final class ResponseStream {
     if (retainsState && (over || !isStateCompacted())) {
       limit.release(retainedSlot);
       retainedSlot = RetainedStateLimit.NONE;
+    } else if (retainsState && JvmHeap.isNearlyFull()) {
+      endEarly();
     } else if (!retainsState && !over && paused && isStateCompacted()) {
       retainedSlot = limit.tryRetain(exchange.identity().user(), exchange.quota().isSet());
       if (retainedSlot == RetainedStateLimit.NONE) {

@@ -53,6 +53,11 @@ public final class ZnodeChangesResource {
     }
 
     @Override
+    public boolean isData() {
+      return true;
+    }
+
+    @Override
     public boolean selects(Event event, WorkMeter meter) {
       if (!(event instanceof Event.OfNode ofNode)) {
         return false;

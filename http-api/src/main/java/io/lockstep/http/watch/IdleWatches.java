@@ -83,8 +83,8 @@ final class IdleWatches {
       position = Math.min(head, firstAhead);
       return false;
     }
-    if (events == null && position < log.compacted()) {
-      index.takeAny().wake(position); // It crosses a raise of the revision, or reports the gap.
+    if (events == null && position < log.grantsCompacted()) {
+      index.takeAny().wake(position); // It reads on by itself, or reports the gap.
       return true;
     }
     if (events == null) {

@@ -344,7 +344,7 @@ public final class WatchHub {
       wake();
     }
     long compacted = coordinator.view().compactedRevision();
-    blocks.compact(compacted);
+    blocks.compact(coordinator.view().events().grantsCompacted());
     if (unswept == 0) {
       long progressNanos =
           hasWatchers && coordinator.mayServe() && isCurrent()

@@ -126,8 +126,9 @@ public final class WatchResource {
 
   private void resume(Exchange exchange, WatchFormat format, Selection selection, long after) {
     KvView view = coordinator.view();
-    if (after < view.compactedRevision()) {
-      throw new ProblemException(Keys.compacted(view));
+    long compacted = view.events().compactedFor(selection);
+    if (after < compacted) {
+      throw new ProblemException(Keys.compacted(view, compacted + 1));
     }
     hub.open(exchange, format, selection, after, null);
   }

@@ -1,8 +1,10 @@
 package io.lockstep.http.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
@@ -84,5 +86,32 @@ class HistoryWarningsTest {
       assertEquals(200, http.post("/v1/cluster:upgrade", "").status());
       assertEquals("", warning(http));
     }
+  }
+
+  @Test
+  void busyLocksAreNamedAndLoseOnlyTheirOwnHistory() throws IOException {
+    RawHttpClient http = LONE.http();
+    Compaction.setQuota(LONE.node(), 128 << 10);
+    http.put("/v1/kv/a", "right");
+    long wrong = http.put("/v1/kv/a", "wrong").json().get("revision").asLong();
+    for (int i = 0; i < 700; i++) {
+      String lock = "/v1/locks/" + (i % 4 == 0 ? "order-" + i % 36 : "hot");
+      String token = http.post(lock + ":acquire", "{}").json().get("token").asText();
+      assertEquals(200, http.post(lock + ":release", "{\"token\":" + token + "}").status());
+    }
+
+    String warning = warning(http);
+    assertTrue(
+        warning.matches("The history of locks .* the lock 'hot' .* --user=USER .*"), warning);
+    assertEquals("hot", http.get("/v1/usage").json().at("/history/locks/0/name").asText());
+    assertEquals(410, http.get("/v1/watch/hot?kind=lock&from=" + wrong).status());
+    assertFalse(http.get("/v1/changes/hot?kind=lock").json().get("complete").asBoolean());
+    for (String order : List.of("oldest", "newest")) {
+      JsonNode ofKey = http.get("/v1/changes/a?order=" + order).json();
+      assertTrue(ofKey.get("complete").asBoolean());
+      assertEquals(2, ofKey.get("changes").size());
+    }
+    assertEquals(200, http.post("/v1/undo/" + wrong, "").status());
+    assertEquals("right", http.get("/v1/kv/a?raw").text());
   }
 }

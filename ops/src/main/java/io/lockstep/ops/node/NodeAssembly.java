@@ -1,7 +1,9 @@
 package io.lockstep.ops.node;
 
 import io.lockstep.http.HttpService;
+import io.lockstep.http.server.JvmHeap;
 import io.lockstep.kv.KvStateMachine;
+import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
@@ -129,7 +131,8 @@ final class NodeAssembly {
     NodeMetrics metrics = prepared.metrics();
     HostMonitor host = HostMonitor.watch(vertx, config.data(), config.zone(), metrics);
     AtomicReference<Runnable> published = new AtomicReference<>(() -> {});
-    KvStateMachine machine = new KvStateMachine(() -> published.get().run());
+    KvStateMachine machine =
+        new KvStateMachine(() -> published.get().run(), new SafetyRules(), JvmHeap.INSTANCE);
     RaftNode<AppliedResult> raft =
         raftNode(identity, members, directory, transport, threads, machine, metrics);
     Coordinator coordinator =

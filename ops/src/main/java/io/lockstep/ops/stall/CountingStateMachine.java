@@ -59,4 +59,9 @@ public final class CountingStateMachine<R> implements StateMachine<R> {
   public StateHash hash() {
     return machine.hash();
   }
+
+  @Override
+  public boolean isShortOfMemory() {
+    return machine.isShortOfMemory();
+  }
 }

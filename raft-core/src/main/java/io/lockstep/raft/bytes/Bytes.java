@@ -6,9 +6,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable byte string, ordered as unsigned bytes. */
-public final class Bytes implements Comparable<Bytes> {
+public sealed class Bytes implements Comparable<Bytes> permits PagedBytes {
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private static final VarHandle LONGS =
@@ -16,10 +18,12 @@ public final class Bytes implements Comparable<Bytes> {
 
   private static final int WORDWISE_BYTES_MAX = 64;
 
-  private final byte[] array;
+  /** Null in {@link PagedBytes}. A test for null is faster than a virtual call. */
+  private final byte @Nullable [] array;
+
   private int hash;
 
-  private Bytes(byte[] array) {
+  Bytes(byte @Nullable [] array) {
     this.array = array;
   }
 
@@ -36,69 +40,103 @@ public final class Bytes implements Comparable<Bytes> {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  public int length() {
-    return array.length;
+  /** Returns the same bytes in a form for keeping: a large array is split into pages. */
+  public final Bytes paged() {
+    return array == null || array.length <= PagedBytes.WHOLE_BYTES_MAX
+        ? this
+        : new PagedBytes(array);
   }
 
-  public boolean isEmpty() {
-    return array.length == 0;
+  /** The pieces that {@link #asBuffer} can show without a copy. */
+  public final List<Bytes> pieces() {
+    return array == null ? pages().all : List.of(this);
   }
 
-  public byte at(int position) {
-    return array[position];
+  private PagedBytes pages() {
+    return (PagedBytes) this;
+  }
+
+  public final int length() {
+    return array == null ? pages().totalLength : array.length;
+  }
+
+  public final boolean isEmpty() {
+    return length() == 0;
+  }
+
+  public final byte at(int position) {
+    return array == null ? pages().byteInPage(position) : array[position];
   }
 
   /** The eight bytes from {@code position} on, with the most significant one first. */
-  public long longAt(int position) {
-    return (long) LONGS.get(array, position);
+  public final long longAt(int position) {
+    return array == null ? pages().longInPages(position) : (long) LONGS.get(array, position);
   }
 
   /** A copy that the caller may change. */
-  public byte[] toArray() {
-    return array.clone();
+  public final byte[] toArray() {
+    return array == null ? shared() : array.clone();
   }
 
   /** Copies all bytes into {@code target} from {@code position} on. */
-  public void copyTo(byte[] target, int position) {
-    System.arraycopy(array, 0, target, position, array.length);
+  public final void copyTo(byte[] target, int position) {
+    copyTo(0, target, position, length());
   }
 
-  /** A read-only view; the bytes are not copied. */
-  public ByteBuffer asBuffer() {
-    return ByteBuffer.wrap(array).asReadOnlyBuffer();
+  /** Copies {@code count} bytes, beginning with the byte {@code from}. */
+  public final void copyTo(int from, byte[] target, int position, int count) {
+    if (array == null) {
+      pages().copyFromPages(from, target, position, count);
+    } else {
+      System.arraycopy(array, from, target, position, count);
+    }
+  }
+
+  /** A read-only view. Only {@link #paged} bytes are copied. */
+  public final ByteBuffer asBuffer() {
+    return ByteBuffer.wrap(shared()).asReadOnlyBuffer();
   }
 
   /** The text, with replacement characters where the bytes are not UTF-8. */
-  public String utf8() {
-    return new String(array, StandardCharsets.UTF_8);
+  public final String utf8() {
+    return new String(shared(), StandardCharsets.UTF_8);
   }
 
-  public boolean startsWith(Bytes prefix) {
-    return array.length >= prefix.array.length
-        && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
+  public final boolean startsWith(Bytes prefix) {
+    return length() >= prefix.length()
+        && Arrays.equals(shared(), 0, prefix.length(), prefix.shared(), 0, prefix.length());
   }
 
   /** The length of the common prefix. The first {@code known} bytes must be equal. */
-  public int commonLength(Bytes other, int known) {
+  public final int commonLength(Bytes other, int known) {
+    if (array == null || other.array == null) {
+      return PagedBytes.commonLengthOf(this, other, known);
+    }
     int mismatch =
-        Arrays.mismatch(array, known, array.length, other.array, known, other.array.length);
-    return mismatch < 0 ? array.length : known + mismatch;
+        Arrays.mismatch(shared(), known, length(), other.shared(), known, other.length());
+    return mismatch < 0 ? length() : known + mismatch;
   }
 
   /** As {@link #compareTo}, but in constant time, because the {@link #commonLength} is known. */
-  public int compareAfter(Bytes other, int commonLength) {
-    return commonLength == Math.min(array.length, other.array.length)
-        ? array.length - other.array.length
-        : Byte.compareUnsigned(array[commonLength], other.array[commonLength]);
+  public final int compareAfter(Bytes other, int commonLength) {
+    return commonLength == Math.min(length(), other.length())
+        ? length() - other.length()
+        : Byte.compareUnsigned(at(commonLength), other.at(commonLength));
   }
 
-  /** The backing array. Callers must not modify it. */
-  byte[] shared() {
-    return array;
+  /** The backing array, or a copy of the pages. Callers must not modify it. */
+  final byte[] shared() {
+    return array == null ? copyOfRange(0, length()) : array;
   }
 
-  public Bytes slice(int from, int toExclusive) {
-    return from == 0 && toExclusive == array.length ? this : copyOf(array, from, toExclusive);
+  private byte[] copyOfRange(int from, int toExclusive) {
+    byte[] copy = new byte[toExclusive - from];
+    copyTo(from, copy, 0, copy.length);
+    return copy;
+  }
+
+  public final Bytes slice(int from, int toExclusive) {
+    return from == 0 && toExclusive == length() ? this : wrap(copyOfRange(from, toExclusive));
   }
 
   /**
@@ -106,10 +144,13 @@ public final class Bytes implements Comparable<Bytes> {
    * vector routine behind {@link Arrays#compareUnsigned(byte[], byte[])}.
    */
   @Override
-  public int compareTo(Bytes other) {
-    int last = Math.min(array.length, other.array.length) - Long.BYTES;
+  public final int compareTo(Bytes other) {
+    if (array == null || other.array == null) {
+      return compareAfter(other, commonLength(other, 0));
+    }
+    int last = Math.min(length(), other.length()) - Long.BYTES;
     if (last < 0 || last > WORDWISE_BYTES_MAX - Long.BYTES) {
-      return Arrays.compareUnsigned(array, other.array);
+      return Arrays.compareUnsigned(shared(), other.shared());
     }
     // The last word may overlap the one before it.
     for (int at = 0; ; at = Math.min(at + Long.BYTES, last)) {
@@ -119,29 +160,30 @@ public final class Bytes implements Comparable<Bytes> {
         return Long.compareUnsigned(mine, theirs);
       }
       if (at == last) {
-        return array.length - other.array.length;
+        return length() - other.length();
       }
     }
   }
 
   @Override
-  public boolean equals(Object other) {
-    return this == other || other instanceof Bytes b && Arrays.equals(array, b.array);
+  public final boolean equals(Object other) {
+    return this == other
+        || other instanceof Bytes b && length() == b.length() && commonLength(b, 0) == length();
   }
 
   @Override
-  public int hashCode() {
+  public final int hashCode() {
     if (hash == 0) {
-      hash = Arrays.hashCode(array);
+      hash = Arrays.hashCode(shared());
     }
     return hash;
   }
 
   /** Shows printable ASCII as is, and other bytes as {@code \xNN}. */
   @Override
-  public String toString() {
-    StringBuilder text = new StringBuilder(array.length);
-    for (byte b : array) {
+  public final String toString() {
+    StringBuilder text = new StringBuilder(length());
+    for (byte b : shared()) {
       if (b >= 0x20 && b < 0x7f) {
         text.append((char) b);
       } else {

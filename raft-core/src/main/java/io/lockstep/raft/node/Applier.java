@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * durably. Later batches wait for it.
  */
 final class Applier<R> {
+  private static final long RETRY_NANOS = 10_000_000;
+
+  private final Loop loop;
   private final StateMachine<R> stateMachine;
   private final SnapshotStore snapshots;
   private final SnapshotTaker taker;
@@ -57,6 +60,7 @@ final class Applier<R> {
 
   private int position;
   private long applied;
+  private boolean hasRetry;
 
   /** The number of entries that are applied and not published yet, and the time that they took. */
   private int unpublished;
@@ -87,6 +91,7 @@ final class Applier<R> {
     this.stateMachine = parts.stateMachine();
     this.snapshots = parts.snapshots();
     this.taker = taker;
+    this.loop = parts.loops().apply();
     this.log = log;
     this.hasher = new StateHasher(node);
     this.counters = node.snapshotCounters();
@@ -168,7 +173,9 @@ final class Applier<R> {
       return;
     }
     try {
-      if (unpublished == 0) {
+      if (unpublished == 0 && !logStopped && taker.delaysEntries()) {
+        retryLater();
+      } else if (unpublished == 0) {
         applyWaiting();
       }
       if (stateMachine.accessIndex() <= accessRecorded) {
@@ -182,6 +189,18 @@ final class Applier<R> {
     } catch (Throwable cause) {
       failure.fail("applier", cause);
       failAll();
+    }
+  }
+
+  private void retryLater() {
+    if (!hasRetry) {
+      hasRetry = true;
+      loop.executeAfter(
+          RETRY_NANOS,
+          () -> {
+            hasRetry = false;
+            wakeUp();
+          });
     }
   }
 

@@ -77,6 +77,9 @@ final class SnapshotTaker {
   private volatile boolean saving;
   private volatile boolean requested;
 
+  /** Whether a snapshot keeps an earlier state in memory. */
+  private volatile boolean keepsState;
+
   SnapshotTaker(NodeContext<?> node, LogWriter log) {
     NodeParts<?> parts = node.parts();
     this.stateMachine = parts.stateMachine();
@@ -138,6 +141,13 @@ final class SnapshotTaker {
     takeIfDue();
   }
 
+  /**
+   * Whether entries must wait. The values that they replace stay in memory until the snapshot ends.
+   */
+  boolean delaysEntries() {
+    return keepsState && stateMachine.isShortOfMemory();
+  }
+
   private void takeIfDue() {
     boolean tooManySegments = entries > 0 && log.hasTooManySegments();
     boolean due = tooManySegments || requested || entriesOutweighState();
@@ -147,6 +157,7 @@ final class SnapshotTaker {
     }
     log.snapshotBegun();
     saving = true;
+    keepsState = true;
     requested = false;
     entries = 0;
     entryBytes = 0;
@@ -172,7 +183,11 @@ final class SnapshotTaker {
     SnapshotMeta meta = snapshot.meta();
     CountedState counted = new CountedState(snapshot.state());
     try {
-      store.save(meta, counted::writeTo);
+      try {
+        store.save(meta, counted::writeTo);
+      } finally {
+        keepsState = false;
+      }
       long nanos = clock.nanoTime() - begin;
       stateBytes = counted.bytes;
       failures = 0;

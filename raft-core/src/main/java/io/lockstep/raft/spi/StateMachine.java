@@ -36,6 +36,11 @@ public interface StateMachine<R> {
    */
   void publish();
 
+  /** Whether further entries must wait until the snapshot in progress has let go of its state. */
+  default boolean isShortOfMemory() {
+    return false;
+  }
+
   /** The state after the last applied entry. O(1). */
   StateSnapshot snapshot();
 
@@ -47,7 +52,7 @@ public interface StateMachine<R> {
    * #publish}.
    *
    * @throws UnreadableSnapshotException if the chunks are not a state in a known format; after this
-   *     or any other exception the state is unchanged
+   *     or any other exception the node must stop
    */
   void restore(ChunkSource chunks) throws IOException;
 }

@@ -1,10 +1,13 @@
 package io.lockstep.raft.bytes;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -43,5 +46,34 @@ class BytesTest {
         Integer.signum(Arrays.compareUnsigned(left, right)),
         Integer.signum(Bytes.wrap(left).compareTo(Bytes.wrap(right))),
         () -> Arrays.toString(left) + " and " + Arrays.toString(right));
+  }
+
+  @Test
+  void pagedBytesEqualTheWholeOnesAndHaveOnlySmallArrays() {
+    Random random = new Random(1);
+    for (int length : List.of(PagedBytes.WHOLE_BYTES_MAX + 1, 1 << 20, 2_200_003)) {
+      byte[] array = new byte[length];
+      random.nextBytes(array);
+      Bytes whole = Bytes.wrap(array);
+      Bytes paged = whole.paged();
+      int border = PagedBytes.PAGE_BYTES;
+
+      assertTrue(paged.pieces().stream().allMatch(piece -> piece.length() <= border));
+      assertArrayEquals(array, paged.toArray());
+      assertTrue(whole.equals(paged) && paged.equals(whole.paged()));
+      assertEquals(whole.hashCode(), paged.hashCode());
+      for (int at = border - 9; at <= border; at++) {
+        assertEquals(whole.at(at), paged.at(at));
+        assertEquals(whole.longAt(at), paged.longAt(at));
+        assertTrue(whole.slice(at, length).equals(paged.slice(at, length)));
+      }
+      assertTrue(paged.compareTo(whole.slice(0, length - 1)) > 0);
+      byte[] changed = array.clone();
+      changed[length - 2]++;
+      assertEquals(length - 2, paged.commonLength(Bytes.wrap(changed), 5));
+      assertEquals(
+          Integer.signum(Arrays.compareUnsigned(array, changed)),
+          Integer.signum(paged.compareTo(Bytes.wrap(changed))));
+    }
   }
 }

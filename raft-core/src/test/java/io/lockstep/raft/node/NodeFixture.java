@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,13 +60,21 @@ final class NodeFixture {
   Bytes state = Bytes.utf8("no state");
 
   long accessIndex;
-  StateMachine<String> stateMachine = new TracedStates(trace, () -> state, () -> accessIndex);
+  boolean shortOfMemory;
+  StateMachine<String> stateMachine =
+      new TracedStates(trace, () -> state, () -> accessIndex, () -> shortOfMemory);
   ScriptedCore core;
   RaftNode<String> node;
 
   /** Traces each operation. The result of a command is its text. */
-  private record TracedStates(List<String> trace, Supplier<Bytes> state, LongSupplier access)
+  private record TracedStates(
+      List<String> trace, Supplier<Bytes> state, LongSupplier access, BooleanSupplier isShort)
       implements StateMachine<String> {
+    @Override
+    public boolean isShortOfMemory() {
+      return isShort.getAsBoolean();
+    }
+
     @Override
     public String apply(Entry entry) {
       trace.add("apply " + entry.index());

@@ -32,6 +32,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when a node takes, sends and installs snapshots, and how it starts with one. */
 class NodeSnapshotsTest {
@@ -79,6 +81,20 @@ class NodeSnapshotsTest {
     assertEquals(5, node.node.stats().snapshots().lastIndex());
     node.effects(append(6, 7, 1), apply(6, 7));
     assertEquals(1, stored().size(), "entries are counted from the last snapshot on");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void entriesWaitForASnapshotOnlyIfMemoryIsShort(boolean isShort) {
+    node.shortOfMemory = isShort;
+    started().effectsNow(append(1, 4, 1), apply(1, 3));
+    node.effectsNow(apply(4, 4));
+    assertEquals(List.of(), stored());
+    assertEquals(!isShort, node.trace.contains("apply 4"));
+
+    node.time.passMillis(50);
+    assertEquals(1, stored().size());
+    assertTrue(node.trace.contains("apply 4"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure.RevisionUnreadable;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Done;
@@ -8,7 +9,13 @@ import io.lockstep.kv.command.Result.Done;
 final class CompactCommands {
   private CompactCommands() {}
 
-  static Result compact(Draft draft, long revision) {
+  static Result compact(Draft draft, Command.Compact compact) {
+    draft.compactGrants(
+        Math.min(compact.grantsRevision(), draft.state().compactionLimitOfGrants()));
+    return compact(draft, compact.revision());
+  }
+
+  private static Result compact(Draft draft, long revision) {
     draft.compact(Math.min(revision, draft.state().compactionLimit()));
     return new Done();
   }

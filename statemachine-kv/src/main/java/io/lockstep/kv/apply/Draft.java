@@ -259,6 +259,7 @@ final class Draft {
   /** Appends the pending events to the history as one revision. Does nothing if there are none. */
   void closeRevision() {
     if (!events.isEmpty()) {
+      log = level >= Level.SEVENTH ? log.split() : log;
       log = log.append(now, stamp(), keys, events);
       events = new ArrayList<>(1);
       pendingBytes = 0;
@@ -307,6 +308,10 @@ final class Draft {
 
   void compact(long upTo) {
     log = log.compact(upTo);
+  }
+
+  void compactGrants(long upTo) {
+    log = log.compactGrants(upTo);
   }
 
   void compactForEtcd(long revision) {
@@ -498,7 +503,7 @@ final class Draft {
     long over = limits.quotaBytes() == 0 ? 0 : usedBytes() - limits.quotaBytes();
     if (level >= 2 && over > 0) {
       long kept = Math.max(limits.historyBytesMax(), log.weightBytes() - over);
-      log = log.compact(log.floorByWeight(kept));
+      log = log.shrink(kept, log.floorByNominalWeight(kept));
     }
   }
 
@@ -514,6 +519,7 @@ final class Draft {
         + shards.weightBytes()
         + tree.weightBytes()
         + intents.weightBytes()
-        + access.table().weightBytes();
+        + access.table().weightBytes()
+        + State.surchargeBytes(level, leases, locks, tree);
   }
 }

@@ -221,7 +221,7 @@ public final class EntryApplier {
             draft, gone.server(), ExpiryStep.ofWaits(draft, draft.rules.expiryStep()));
         yield new Done();
       }
-      case Compact compact -> CompactCommands.compact(draft, compact.revision());
+      case Compact compact -> CompactCommands.compact(draft, compact);
       case EtcdCompact compact -> CompactCommands.compactForEtcd(draft, compact.revision());
       case RaiseRevision raise -> {
         draft.raiseRevision(raise.revision());

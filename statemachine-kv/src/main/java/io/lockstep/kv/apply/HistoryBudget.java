@@ -81,10 +81,10 @@ final class HistoryBudget {
     };
   }
 
-  /** Closes the revision of a command, and returns the size of the history that it has added. */
+  /** Closes the revision of a command, and returns the nominal weight that it has added. */
   private static long addedBytes(Draft draft, State before) {
     draft.closeRevision();
-    return draft.log().weightBytes() - before.log().weightBytes();
+    return draft.log().nominalWeightAfter(before.revision());
   }
 
   /** The cost of the shards that do not fit into the first step of rebalancing. */
@@ -161,9 +161,7 @@ final class HistoryBudget {
   private static long recentBytes(Draft draft) {
     EventLog log = draft.log();
     long old = log.floorByAge(draft.now - periodMillis(draft.limits));
-    return old == log.compacted()
-        ? log.weightBytes()
-        : log.latest().weightSum() - log.at(old).weightSum();
+    return log.weightAfter(old);
   }
 
   private static long budgetOf(Quota quota, Limits limits) {

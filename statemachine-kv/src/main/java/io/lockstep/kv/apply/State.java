@@ -1,6 +1,7 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.access.AccessState;
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.key.KeySpace;
@@ -107,12 +108,21 @@ public record State(
 
   /** Returns a copy of this state with the given users and roles. */
   public State with(AccessState changed) {
+    return with(changed, log, tree);
+  }
+
+  /** Returns this state without the keys, the znodes and the history. Only readers may get it. */
+  public State unloaded() {
+    return with(access, log.unloaded(), tree.unloaded());
+  }
+
+  private State with(AccessState newAccess, EventLog newLog, Tree newTree) {
     return new State(
         appliedIndex,
         clusterTimeMillis,
         level,
         limits,
-        log,
+        newLog,
         leases,
         locks,
         tickets,
@@ -122,9 +132,9 @@ public record State(
         latchesAndPeriods,
         shards,
         members,
-        changed,
+        newAccess,
         backups,
-        tree,
+        newTree,
         intents,
         expiryLagMillis);
   }
@@ -142,7 +152,14 @@ public record State(
         + shards.weightBytes()
         + tree.weightBytes()
         + intents.weightBytes()
-        + access.table().weightBytes();
+        + access.table().weightBytes()
+        + surchargeBytes(level, leases, locks, tree);
+  }
+
+  static long surchargeBytes(int level, LeaseTable leases, LockTable locks, Tree tree) {
+    return level < Level.SEVENTH
+        ? 0
+        : leases.surchargeBytes() + locks.surchargeBytes() + tree.surchargeBytes();
   }
 
   /**
@@ -177,7 +194,7 @@ public record State(
   }
 
   /**
-   * The revision to compact up to; the last compacted revision if no compaction is needed. Recent
+   * The compaction that keeps the history within its limits. It may remove nothing. Recent
    * revisions that exceed the history's size limit are kept a little longer while there is space,
    * so that watches can read a burst of changes before it is compacted.
    *
@@ -185,17 +202,21 @@ public record State(
    *     its share
    * @param now the cluster time, which also passes while no entry is applied
    */
-  public long compactionTarget(boolean useFreeSpace, long now) {
+  public Command.Compact compaction(boolean useFreeSpace, long now) {
     long recent = log.floorByAge(now - WATCH_LAG_MILLIS_MAX);
     long share = limits.historyBytesMax();
     long kept = useFreeSpace ? Math.max(share, historySpace()) : share;
     long byWeight =
         Math.max(
-            log.floorByWeight(Math.max(kept, recentHistoryBytesMax())),
-            Math.min(log.floorByWeight(kept), recent));
+            log.floorByNominalWeight(Math.max(kept, recentHistoryBytesMax())),
+            Math.min(log.floorByNominalWeight(kept), recent));
     long byAge = log.floorByAge(now - limits.historyMillisMax());
     long needed = Math.min(floorForEtcd(now), floorForUndo(now));
-    return Math.max(Math.min(byWeight, needed), Math.min(byAge, floorByCount()));
+    EventLog after =
+        log.compact(Math.min(byAge, floorByCount())).shrink(kept, Math.min(byWeight, needed));
+    boolean thinsGrants =
+        after.grantsCompacted() > Math.max(after.compacted(), log.grantsCompacted());
+    return new Command.Compact(after.compacted(), thinsGrants ? after.grantsCompacted() : 0);
   }
 
   /**
@@ -224,7 +245,7 @@ public record State(
     long fromRevision = log.weightBytes() - log.weightBefore(revision) + historyBytes;
     boolean isKept =
         now + UNDO_MILLIS - log.at(revision).clusterTimeMillis() < LARGE_REVISION_MILLIS;
-    long later = log.latest().weightSum() - log.at(revision).weightSum() + historyBytes;
+    long later = log.weightAfter(revision) + historyBytes;
     // The history's share is a quarter of the quota, and no compaction frees space below it.
     long forShare = 4 * (isKept ? later : fromRevision);
     long withOlderHistory =
@@ -246,7 +267,8 @@ public record State(
       return revision();
     }
     long byAge = log.floorByAge(now - ETCD_HISTORY_MILLIS);
-    return Math.max(log.floorByWeight(historySpace()), Math.max(byAge, log.etcdCompaction() - 1));
+    return Math.max(
+        log.floorByNominalWeight(historySpace()), Math.max(byAge, log.etcdCompaction() - 1));
   }
 
   /**
@@ -255,10 +277,10 @@ public record State(
    * space leaves fewer revisions than the minimum, or a history that fills its share.
    */
   public long historyShortfallMillis(long now) {
-    Revision oldest = log.at(log.compacted() + 1);
+    Revision oldest = log.at(log.grantsCompacted() + 1);
     boolean isComplete = oldest.events().isEmpty();
     boolean lacksSpace =
-        revision() - log.compacted() < limits.historyRevisionsMin()
+        revision() - log.grantsCompacted() < limits.historyRevisionsMin()
             || log.weightBytes() > limits.historyBytesMax() / 8 * 7;
     return isComplete || !lacksSpace
         ? 0
@@ -277,6 +299,11 @@ public record State(
    */
   public long compactionLimit() {
     return Math.max(log.floorByWeight(limits.historyBytesMax()), floorByCount());
+  }
+
+  /** As {@link #compactionLimit}, for the revisions of grants. */
+  long compactionLimitOfGrants() {
+    return Math.max(log.floorByNominalWeight(limits.historyBytesMax()), floorByCount());
   }
 
   /**

@@ -106,7 +106,6 @@ final class TreeWrites {
     Quota quota = draft.access.quotas().get(QuotaSubject.user(draft.author));
     return quota == null || write.onlyRemoves()
         ? null
-        : HistoryBudget.charge(
-            draft, quota, draft.log().weightBytes() - before.log().weightBytes());
+        : HistoryBudget.charge(draft, quota, draft.log().nominalWeightAfter(before.revision()));
   }
 }

@@ -77,13 +77,7 @@ final class ZnodePasts {
     this.from = from;
     this.pathsMax = pathsMax;
     this.meter = meter;
-    revisions = afterTarget();
-  }
-
-  private RevisionCursor afterTarget() {
-    RevisionCursor cursor = log.from(target.revision());
-    cursor.next();
-    return cursor;
+    revisions = log.dataAfter(target.revision());
   }
 
   /** Reads one event or revision. Returns false if the search is complete. */
@@ -108,7 +102,7 @@ final class ZnodePasts {
       return false;
     }
     hasPaths = true;
-    revisions = afterTarget();
+    revisions = log.dataAfter(target.revision());
     return true;
   }
 

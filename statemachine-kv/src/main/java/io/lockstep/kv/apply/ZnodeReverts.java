@@ -93,8 +93,7 @@ final class ZnodeReverts {
   /** Includes the nodes of an earlier copy of this command, so a late copy changes nothing. */
   private Set<String> changedSincePlan() {
     Set<String> paths = new TreeSet<>();
-    RevisionCursor later = draft.log().from(revert.plannedRevision());
-    later.next();
+    RevisionCursor later = draft.log().dataAfter(revert.plannedRevision());
     for (Revision revision = later.next(); revision != null; revision = later.next()) {
       draft.meter.visit(revision.events().size());
       for (Event event : revision.events()) {

@@ -620,7 +620,12 @@ public sealed interface Command {
   record DeleteGroup(Bytes group) implements OfShards {}
 
   /** Removes the history up to {@code revision}, except the revisions that the limits keep. */
-  record Compact(long revision) implements Command {}
+  record Compact(long revision, long grantsRevision) implements Command {
+    /** With a {@code grantsRevision} of 0, the revisions of grants stay as long as the others. */
+    public Compact(long revision) {
+      this(revision, 0);
+    }
+  }
 
   /**
    * Makes {@code revision} the oldest one that etcd's API can read. The history itself stays,

@@ -74,6 +74,7 @@ final class CommandCodec {
   private static final int ETCD_COMPACT = 60;
   private static final int ADD_BOUNDED = 102;
   private static final int SET_LEADER_ZONE = 103;
+  private static final int COMPACT_GRANTS = 129;
 
   private CommandCodec() {}
 
@@ -112,7 +113,7 @@ final class CommandCodec {
       case PublishKey(NodeId member, Bytes publicKey) ->
           out.u8(PUBLISH).text(member.text()).bytes(publicKey);
       case SetLeaderZone(String zone) -> out.u8(SET_LEADER_ZONE).text(zone);
-      case Compact compact -> out.u8(11).varint(compact.revision());
+      case Compact compact -> writeCompact(out, compact);
       case EtcdCompact compact -> out.u8(ETCD_COMPACT).varint(compact.revision());
       case SetLimits set -> writeSetLimits(out, set);
       case Command.SetQuota(Quota quota) -> QuotaCodec.write(out.u8(QuotaCodec.SET_QUOTA), quota);
@@ -150,6 +151,7 @@ final class CommandCodec {
       case 9 -> new CancelWait(LockName.lock(in.bytes()), FieldCodec.ticketId(in));
       case 10 -> new ServerAlive(FieldCodec.server(in));
       case 11 -> new Compact(in.varint());
+      case COMPACT_GRANTS -> new Compact(in.varint(), Fields.number(in) + 1);
       case ETCD_COMPACT -> new EtcdCompact(in.varint());
       case 12 -> new SetLimits(LimitsCodec.read(in));
       case 13, ADD_BOUNDED -> readAdd(in, tag);
@@ -393,5 +395,13 @@ final class CommandCodec {
           });
     }
     return renewals;
+  }
+
+  private static void writeCompact(ByteWriter out, Compact compact) {
+    if (compact.grantsRevision() == 0) {
+      out.u8(11).varint(compact.revision());
+    } else {
+      out.u8(COMPACT_GRANTS).varint(compact.revision()).varint(compact.grantsRevision() - 1);
+    }
   }
 }

@@ -11,6 +11,7 @@ import static io.lockstep.kv.command.Level.FIFTH;
 import static io.lockstep.kv.command.Level.FIRST;
 import static io.lockstep.kv.command.Level.FOURTH;
 import static io.lockstep.kv.command.Level.SECOND;
+import static io.lockstep.kv.command.Level.SEVENTH;
 import static io.lockstep.kv.command.Level.SIXTH;
 import static io.lockstep.kv.command.Level.THIRD;
 import static io.lockstep.kv.command.RequestPriority.ACQUIRE;
@@ -179,6 +180,7 @@ public record CommandTraits(
       case ClaimBackup _, ReportBackup _ -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
       case RetireBackups _ -> row(15, FIFTH, SERVICE, ADMINISTERS, BY_MODE);
       case SetLimits c when !c.changesAll() -> row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE);
+      case Compact c when c.grantsRevision() > 0 -> row(17, SEVENTH, SERVICE, ADMINISTERS, BY_MODE);
       case SetLimits _, Compact _, ServerAlive _ -> row(1, FIRST, SERVICE, ADMINISTERS, BY_MODE);
       case EtcdCompact _ -> row(13, THIRD, SERVICE, ADMINISTERS, BY_MODE);
       case SetQuota c when c.quota().level() > THIRD ->

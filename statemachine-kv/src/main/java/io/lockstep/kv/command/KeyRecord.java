@@ -33,7 +33,7 @@ public final class KeyRecord implements Weighted {
 
   public KeyRecord(Bytes key, Bytes value, String contentType, KeyMeta meta, Stamp stamp) {
     this.key = key;
-    this.value = value;
+    this.value = value.paged();
     this.contentType = contentType;
     this.meta = meta;
     this.stamp = stamp;

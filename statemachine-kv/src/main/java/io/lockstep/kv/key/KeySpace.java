@@ -20,6 +20,9 @@ public final class KeySpace {
   public static final KeySpace EMPTY =
       new KeySpace(OrderedMap.natural((key, record) -> record.digest()));
 
+  /** See {@link OrderedMap#unloaded}. */
+  public static final KeySpace UNLOADED = new KeySpace(EMPTY.records.unloaded());
+
   /** Builds a key space from records in key order. Do not reuse a builder. */
   public static final class Builder {
     private final OrderedMapBuilder<Bytes, KeyRecord> records = EMPTY.records.builder();

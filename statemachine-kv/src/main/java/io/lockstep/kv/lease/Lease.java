@@ -10,6 +10,7 @@ import io.lockstep.kv.command.LostGrants;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.map.Surcharge;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
@@ -233,6 +234,15 @@ public record Lease(
         + ATTACHED_WEIGHT_BYTES * keys.size()
         + ATTACHED_WEIGHT_BYTES * locks.size()
         + ATTACHED_WEIGHT_BYTES * waitingFor.size();
+  }
+
+  /** It depends only on the labels, which never change. Each has two texts and an object. */
+  long surchargeBytes() {
+    long sum = 0;
+    for (Label label : labels) {
+      sum += ATTACHED_WEIGHT_BYTES + Surcharge.of(label.name()) + Surcharge.of(label.value());
+    }
+    return sum;
   }
 
   /** How many bytes {@code labels} count against the quota. */

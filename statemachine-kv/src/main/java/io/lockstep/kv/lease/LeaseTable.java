@@ -11,6 +11,7 @@ import io.lockstep.kv.map.Fifo;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.map.OrderedMapBuilder;
+import io.lockstep.kv.map.Surcharge;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ public final class LeaseTable {
           Fifo.empty(),
           0,
           SharedGrantExpiries.NONE,
+          0,
           0);
 
   /**
@@ -67,6 +69,7 @@ public final class LeaseTable {
 
   private final SharedGrantExpiries sharedGrantExpiries;
   private final long weightBytes;
+  private final long surchargeBytes;
 
   /**
    * Creates the table from the live and the ended leases of a snapshot.
@@ -78,10 +81,12 @@ public final class LeaseTable {
     OrderedMapBuilder<LeaseId, Lease> live = EMPTY.live.builder();
     SharedGrantExpiries sharedGrantExpiries = SharedGrantExpiries.NONE;
     long weight = 0;
+    long surcharge = 0;
     for (Lease lease : leases) {
       live.add(lease.id(), lease);
       sharedGrantExpiries = sharedGrantExpiries.withLease(lease);
       weight += lease.weightBytes();
+      surcharge += lease.surchargeBytes();
     }
     OrderedMap<LeaseId, End> ended = EMPTY.ended;
     Fifo<LeaseId> endOrder = Fifo.empty();
@@ -101,7 +106,8 @@ public final class LeaseTable {
         endOrder,
         last,
         sharedGrantExpiries,
-        weight);
+        weight,
+        surcharge);
   }
 
   private LeaseTable(
@@ -111,7 +117,8 @@ public final class LeaseTable {
       Fifo<LeaseId> endOrder,
       long lastOrder,
       SharedGrantExpiries sharedGrantExpiries,
-      long weightBytes) {
+      long weightBytes,
+      long surchargeBytes) {
     this.live = live;
     this.due = due;
     this.ended = ended;
@@ -119,6 +126,7 @@ public final class LeaseTable {
     this.lastOrder = lastOrder;
     this.sharedGrantExpiries = sharedGrantExpiries;
     this.weightBytes = weightBytes;
+    this.surchargeBytes = surchargeBytes;
   }
 
   private static long digest(LeaseId id, End end) {
@@ -247,7 +255,14 @@ public final class LeaseTable {
     LeaseDeadlines changedDue = due.with(before, lease);
     long weight = weightBytes - (before == null ? 0 : before.weightBytes()) + lease.weightBytes();
     return new LeaseTable(
-        live.put(lease.id(), lease), changedDue, ended, endOrder, lastOrder, expiries, weight);
+        live.put(lease.id(), lease),
+        changedDue,
+        ended,
+        endOrder,
+        lastOrder,
+        expiries,
+        weight,
+        surchargeBytes + (before == null ? lease.surchargeBytes() : 0));
   }
 
   /**
@@ -282,7 +297,8 @@ public final class LeaseTable {
         endOrder,
         lastOrder,
         sharedGrantExpiries.withoutLease(lease),
-        weightBytes - lease.weightBytes());
+        weightBytes - lease.weightBytes(),
+        surchargeBytes - lease.surchargeBytes());
   }
 
   /** Returns this table without the leases that end. */
@@ -290,9 +306,11 @@ public final class LeaseTable {
     Due last = Due.of(ends.getLast().lease);
     SharedGrantExpiries shared = sharedGrantExpiries;
     long weight = weightBytes;
+    long surcharge = surchargeBytes;
     for (EndingLease end : ends) {
       shared = shared.withoutLease(end.lease);
       weight -= end.lease.weightBytes();
+      surcharge -= end.lease.surchargeBytes();
     }
     OrderedMap<LeaseId, Lease> remaining =
         (long) ends.size() * REBUILD_RATIO > live.size() ? liveAfter(last) : liveWithout(ends);
@@ -303,7 +321,8 @@ public final class LeaseTable {
         "the leases that end together have the earliest deadlines",
         remaining.size(),
         ends.size());
-    return new LeaseTable(remaining, remainingDue, ended, endOrder, lastOrder, shared, weight);
+    return new LeaseTable(
+        remaining, remainingDue, ended, endOrder, lastOrder, shared, weight, surcharge);
   }
 
   private OrderedMap<LeaseId, Lease> liveWithout(List<EndingLease> ends) {
@@ -351,6 +370,11 @@ public final class LeaseTable {
       newEndOrder = newEndOrder.with(end.id());
     }
     return new LeaseTable(
-        live, due, newEnded, newEndOrder, order, sharedGrantExpiries, weightBytes);
+        live, due, newEnded, newEndOrder, order, sharedGrantExpiries, weightBytes, surchargeBytes);
+  }
+
+  /** See {@link Surcharge}. */
+  public long surchargeBytes() {
+    return surchargeBytes;
   }
 }

@@ -38,6 +38,8 @@ public record Lock(
   /** How many bytes each waiter and each additional holder counts against the quota. */
   public static final long WAITER_WEIGHT_BYTES = 400;
 
+  private static final long OWNER_BYTES = 256;
+
   public Lock {
     past = PastGrants.of(past);
   }
@@ -210,6 +212,13 @@ public record Lock(
         + queue.valueBytes()
         + grants.valueBytes()
         + PastGrants.of(past).weightBytes();
+  }
+
+  /** The request of each waiter and holder brings an owner, and its own copy of the name. */
+  long surchargeBytes() {
+    long copy = OWNER_BYTES + name.text().length();
+    return copy * (queue.size() + Math.max(0, grants.size() - 1))
+        + PastGrants.of(past).surchargeBytes();
   }
 
   long digest() {

@@ -5,6 +5,7 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.map.Surcharge;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ public final class LockTable {
           OrderedMap.natural((name, lock) -> lock.digest()),
           OrderedMap.natural((idle, name) -> 0),
           OrderedMap.natural((delayEnd, name) -> 0),
+          0,
           0,
           0,
           0);
@@ -47,6 +49,7 @@ public final class LockTable {
   private final int held;
   private final long waiters;
   private final long weightBytes;
+  private final long surchargeBytes;
 
   private LockTable(
       OrderedMap<LockName, Lock> locks,
@@ -54,13 +57,15 @@ public final class LockTable {
       OrderedMap<TimeKey, LockName> closed,
       int held,
       long waiters,
-      long weightBytes) {
+      long weightBytes,
+      long surchargeBytes) {
     this.locks = locks;
     this.idle = idle;
     this.closed = closed;
     this.held = held;
     this.waiters = waiters;
     this.weightBytes = weightBytes;
+    this.surchargeBytes = surchargeBytes;
   }
 
   public int size() {
@@ -156,7 +161,8 @@ public final class LockTable {
         newClosed,
         held - countIfHeld(before) + countIfHeld(lock),
         waiters - waitersOf(before) + waitersOf(lock),
-        weightBytes - weightOf(before) + weightOf(lock));
+        weightBytes - weightOf(before) + weightOf(lock),
+        surchargeBytes - (before == null ? 0 : before.surchargeBytes()) + lock.surchargeBytes());
   }
 
   /** Removes an idle lock. */
@@ -167,7 +173,8 @@ public final class LockTable {
         closed,
         held,
         waiters,
-        weightBytes - weightOf(lock));
+        weightBytes - weightOf(lock),
+        surchargeBytes - lock.surchargeBytes());
   }
 
   private static int countIfHeld(@Nullable Lock lock) {
@@ -197,5 +204,10 @@ public final class LockTable {
       }
     }
     return true;
+  }
+
+  /** See {@link Surcharge}. */
+  public long surchargeBytes() {
+    return surchargeBytes;
   }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.kv.lock;
 
+import io.lockstep.kv.map.Surcharge;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,14 +12,16 @@ import java.util.RandomAccess;
  */
 final class PastGrants extends AbstractList<PastGrant> implements RandomAccess {
   private static final long GRANT_BYTES = 64;
-  private static final PastGrants NONE = new PastGrants(new PastGrant[0], 0);
+  private static final PastGrants NONE = new PastGrants(new PastGrant[0], 0, 0);
 
   private final PastGrant[] grants;
   private final long weightBytes;
+  private final long surchargeBytes;
 
-  private PastGrants(PastGrant[] grants, long weightBytes) {
+  private PastGrants(PastGrant[] grants, long weightBytes, long surchargeBytes) {
     this.grants = grants;
     this.weightBytes = weightBytes;
+    this.surchargeBytes = surchargeBytes;
   }
 
   static PastGrants of(List<PastGrant> grants) {
@@ -29,7 +32,8 @@ final class PastGrants extends AbstractList<PastGrant> implements RandomAccess {
         ? NONE
         : new PastGrants(
             grants.toArray(PastGrant[]::new),
-            grants.stream().mapToLong(PastGrants::weightOf).sum());
+            grants.stream().mapToLong(PastGrants::weightOf).sum(),
+            grants.stream().mapToLong(PastGrants::surchargeOf).sum());
   }
 
   /** Adds a grant, and drops the oldest if there is no room. */
@@ -37,7 +41,10 @@ final class PastGrants extends AbstractList<PastGrant> implements RandomAccess {
     boolean full = grants.length == Lock.PAST_MAX;
     PastGrant[] kept = Arrays.copyOfRange(grants, full ? 1 : 0, grants.length + 1);
     kept[kept.length - 1] = latest;
-    return new PastGrants(kept, weightBytes + weightOf(latest) - (full ? weightOf(grants[0]) : 0));
+    return new PastGrants(
+        kept,
+        weightBytes + weightOf(latest) - (full ? weightOf(grants[0]) : 0),
+        surchargeBytes + surchargeOf(latest) - (full ? surchargeOf(grants[0]) : 0));
   }
 
   long weightBytes() {
@@ -56,5 +63,14 @@ final class PastGrants extends AbstractList<PastGrant> implements RandomAccess {
 
   private static long weightOf(PastGrant grant) {
     return GRANT_BYTES + grant.owner().length() + grant.reason().length();
+  }
+
+  /** See {@link Surcharge}. */
+  long surchargeBytes() {
+    return surchargeBytes;
+  }
+
+  private static long surchargeOf(PastGrant grant) {
+    return Surcharge.of(grant.owner()) + Surcharge.of(grant.reason());
   }
 }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class Digest {
   private static final long STEP = 0x9e3779b97f4a7c15L;
 
+  private static final int LARGE_BYTES = 4096;
+
   private long state;
 
   public Digest(long seed) {
@@ -26,8 +28,20 @@ public final class Digest {
   }
 
   public Digest add(Bytes value) {
+    add(value.length());
+    if (value.length() < LARGE_BYTES) {
+      return add(addWords(value));
+    }
+    long rest = 0;
+    for (Bytes piece : value.pieces()) {
+      rest = addWords(piece); // Only the last piece has a rest.
+    }
+    return add(rest);
+  }
+
+  /** Adds the complete words of eight bytes, and returns the rest. */
+  private long addWords(Bytes value) {
     int length = value.length();
-    add(length);
     int position = 0;
     for (; position <= length - Long.BYTES; position += Long.BYTES) {
       add(value.longAt(position));
@@ -36,7 +50,7 @@ public final class Digest {
     for (; position < length; position++) {
       rest = rest << Byte.SIZE | value.at(position) & 0xff;
     }
-    return add(rest);
+    return rest;
   }
 
   public Digest add(String value) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param <V> values; not null
  */
 public final class OrderedMap<K, V> {
+  private static final MapKind<?, ?> UNLOADED = new MapKind<>((_, _) -> 0);
+
   private final MapKind<K, V> kind;
   private final TreeNode<K, V> root;
 
@@ -39,6 +41,22 @@ public final class OrderedMap<K, V> {
     return new OrderedMapBuilder<>(kind);
   }
 
+  /**
+   * A map of this size that stands for dropped entries. A search throws {@link UnloadedException}.
+   */
+  @SuppressWarnings("unchecked") // That kind never sees an entry.
+  public OrderedMap<K, V> unloaded() {
+    return new OrderedMap<>((MapKind<K, V>) UNLOADED, root);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // That kind is only a mark.
+  private TreeNode<K, V> loaded() {
+    if (kind == UNLOADED) {
+      throw new UnloadedException();
+    }
+    return root;
+  }
+
   public int size() {
     return root.size();
   }
@@ -48,20 +66,20 @@ public final class OrderedMap<K, V> {
   }
 
   public @Nullable V get(K key) {
-    return root.get(kind, key);
+    return loaded().get(kind, key);
   }
 
   /** Returns the value of a key that must exist. */
   public V require(K key) {
-    return Invariant.present(root.get(kind, key), "the map contains the required key");
+    return Invariant.present(loaded().get(kind, key), "the map contains the required key");
   }
 
   public boolean contains(K key) {
-    return root.get(kind, key) != null;
+    return loaded().get(kind, key) != null;
   }
 
   public OrderedMap<K, V> put(K key, V value) {
-    TreeNode<K, V> changed = root.put(kind, key, value, true);
+    TreeNode<K, V> changed = loaded().put(kind, key, value, true);
     if (changed.width() <= TreeNode.WIDTH_MAX) {
       return new OrderedMap<>(kind, changed);
     }
@@ -71,7 +89,7 @@ public final class OrderedMap<K, V> {
 
   /** Returns this map without {@code key}, or the map itself if it does not contain the key. */
   public OrderedMap<K, V> remove(K key) {
-    TreeNode<K, V> changed = root.remove(kind, key);
+    TreeNode<K, V> changed = loaded().remove(kind, key);
     return changed == root ? this : ofRoot(changed);
   }
 
@@ -89,7 +107,7 @@ public final class OrderedMap<K, V> {
 
   /** How many keys are less than {@code key}. */
   public int rank(K key) {
-    return root.rank(kind, key);
+    return loaded().rank(kind, key);
   }
 
   /** The sum of the sizes of the values, if they are {@link Weighted}. Takes O(1). */
@@ -99,7 +117,7 @@ public final class OrderedMap<K, V> {
 
   /** The weight of the entries whose keys are less than {@code key}. Takes O(log n). */
   public long weightBefore(K key) {
-    return root.weightBefore(kind, key);
+    return loaded().weightBefore(kind, key);
   }
 
   /**
@@ -120,12 +138,12 @@ public final class OrderedMap<K, V> {
 
   /** A cursor before the first entry. */
   public MapCursor<K, V> cursor() {
-    return MapCursor.atStart(root);
+    return MapCursor.atStart(loaded());
   }
 
   /** A cursor before the first entry whose key is not less than {@code key}. */
   public MapCursor<K, V> cursor(K key) {
-    return MapCursor.at(root, kind, key);
+    return MapCursor.at(loaded(), kind, key);
   }
 
   /**

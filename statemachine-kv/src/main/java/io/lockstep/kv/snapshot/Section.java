@@ -199,11 +199,11 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
   }
 
   private static void writeHistory(State state, ItemWriter out) throws IOException {
-    EventLogCodec.write(out, state.log(), new StampCodec(state.level()));
+    EventLogCodec.write(out, state.log(), state.level());
   }
 
   private static void readHistory(ItemReader in, StateBuilder state) throws IOException {
-    state.log = EventLogCodec.read(in, state.oldestKeys, new StampCodec(state.level));
+    state.log = EventLogCodec.read(in, state.oldestKeys, state.level);
   }
 
   private static void writeClock(State state, ItemWriter out) throws IOException {

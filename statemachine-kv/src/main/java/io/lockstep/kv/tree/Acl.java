@@ -5,6 +5,7 @@ import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.map.Digest;
+import io.lockstep.kv.map.Surcharge;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ public final class Acl {
   private final List<Network> networks;
 
   private final long weightBytes;
+  private final int surchargeBytes;
   private final long digest;
 
   private record Network(int rights, IpRange range) {}
@@ -53,6 +55,7 @@ public final class Acl {
     List<Network> parsed = new ArrayList<>();
     Digest hash = new Digest(entries.size());
     long bytes = 0;
+    long surcharge = 0;
     int ofAnyone = 0;
     for (AclEntry entry : entries) {
       Identity named = entry.identity();
@@ -63,11 +66,13 @@ public final class Acl {
       }
       hash.add(entry.rights()).add(named.scheme()).add(named.id());
       bytes += ENTRY_BYTES + named.id().length();
+      surcharge += Surcharge.of(named.id());
     }
     rightsOfAnyone = ofAnyone;
     proved = provedOf(this.entries);
     networks = List.copyOf(parsed);
     weightBytes = bytes;
+    surchargeBytes = (int) surcharge;
     digest = hash.value();
   }
 
@@ -242,6 +247,10 @@ public final class Acl {
   /** The size that counts against the quota; 0 for {@link #OPEN}, which all nodes share. */
   public long weightBytes() {
     return equals(OPEN) ? 0 : weightBytes;
+  }
+
+  long surchargeBytes() {
+    return surchargeBytes;
   }
 
   public long digest() {

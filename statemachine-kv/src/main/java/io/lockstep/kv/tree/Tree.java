@@ -4,6 +4,7 @@ import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.map.Surcharge;
 import io.lockstep.kv.tree.Znode.Children;
 import io.lockstep.kv.tree.Znode.Lifetime;
 import io.lockstep.raft.bytes.Bytes;
@@ -24,7 +25,8 @@ public final class Tree {
           OrderedMap.natural((_, _) -> 0),
           0,
           0,
-          PartialRequests.NONE);
+          PartialRequests.NONE,
+          0);
 
   /** The tree of a cluster that has never used it: the nodes of a new ZooKeeper. */
   public static final Tree INITIAL =
@@ -63,6 +65,7 @@ public final class Tree {
   private final OrderedMap<Due, Boolean> due;
   private final int ephemerals;
   private final long dataBytes;
+  private final long surchargeBytes;
   private final PartialRequests partials;
 
   private Tree(
@@ -71,12 +74,14 @@ public final class Tree {
       OrderedMap<Due, Boolean> due,
       int ephemerals,
       long dataBytes,
-      PartialRequests partials) {
+      PartialRequests partials,
+      long surchargeBytes) {
     this.nodes = nodes;
     this.sessions = sessions;
     this.due = due;
     this.ephemerals = ephemerals;
     this.dataBytes = dataBytes;
+    this.surchargeBytes = surchargeBytes;
     this.partials = partials;
   }
 
@@ -186,18 +191,30 @@ public final class Tree {
   public Tree with(PartialRequests changed) {
     return changed.isEmpty() && partials.isEmpty()
         ? this
-        : new Tree(nodes, sessions, due, ephemerals, dataBytes, changed);
+        : new Tree(nodes, sessions, due, ephemerals, dataBytes, changed, surchargeBytes);
+  }
+
+  /** This tree with only its sessions. See {@link OrderedMap#unloaded}. */
+  public Tree unloaded() {
+    return new Tree(INITIAL.nodes.unloaded(), sessions, INITIAL.due, 0, 0, PartialRequests.NONE, 0);
   }
 
   /** Adds or replaces a session. */
   public Tree with(Session session) {
     return new Tree(
-        nodes, sessions.put(session.id(), session), due, ephemerals, dataBytes, partials);
+        nodes,
+        sessions.put(session.id(), session),
+        due,
+        ephemerals,
+        dataBytes,
+        partials,
+        surchargeBytes);
   }
 
   /** Removes a session, whose nodes must be gone. */
   public Tree withoutSession(long id) {
-    return new Tree(nodes, sessions.remove(id), due, ephemerals, dataBytes, partials);
+    return new Tree(
+        nodes, sessions.remove(id), due, ephemerals, dataBytes, partials, surchargeBytes);
   }
 
   /** Adds a new node below {@code parent}. */
@@ -221,7 +238,8 @@ public final class Tree {
             dueWithout(child),
             owner == null ? ephemerals : ephemerals - 1,
             dataBytes - dataBytesOf(child),
-            partials)
+            partials,
+            surchargeBytes - child.surchargeBytes())
         .replace(parent, parent.withoutChild(zxid, now));
   }
 
@@ -233,7 +251,8 @@ public final class Tree {
         before.dueMillis() == after.dueMillis() ? due : dueWith(dueWithout(before), after),
         ephemerals,
         dataBytes - before.dataLength() + after.dataLength(),
-        partials);
+        partials,
+        surchargeBytes - before.surchargeBytes() + after.surchargeBytes());
   }
 
   /** Adds a node, and leaves its parent as it is. */
@@ -245,7 +264,8 @@ public final class Tree {
         dueWith(due, node),
         owner == null ? ephemerals : ephemerals + 1,
         dataBytes + dataBytesOf(node),
-        partials);
+        partials,
+        surchargeBytes + node.surchargeBytes());
   }
 
   private static long dataBytesOf(Znode node) {
@@ -278,7 +298,14 @@ public final class Tree {
         tree = tree.replace(node, node.renumbered(zxid -> zxid > committed ? first : zxid));
       }
     }
-    return new Tree(tree.nodes, BLANK.sessions, tree.due, 0, tree.dataBytes, PartialRequests.NONE);
+    return new Tree(
+        tree.nodes,
+        BLANK.sessions,
+        tree.due,
+        0,
+        tree.dataBytes,
+        PartialRequests.NONE,
+        tree.surchargeBytes);
   }
 
   /** Whether this tree equals {@link #INITIAL}. The hash and snapshots then leave it out. */
@@ -296,5 +323,10 @@ public final class Tree {
 
   public long digest() {
     return partials.addTo(new Digest(nodes.digest()).add(sessions.digest())).value();
+  }
+
+  /** See {@link Surcharge}. */
+  public long surchargeBytes() {
+    return surchargeBytes;
   }
 }

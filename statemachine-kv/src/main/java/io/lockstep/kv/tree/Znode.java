@@ -4,6 +4,7 @@ import io.lockstep.kv.command.ImportedNode;
 import io.lockstep.kv.command.Stat;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.map.Digest;
+import io.lockstep.kv.map.Surcharge;
 import io.lockstep.kv.map.Weighted;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.function.LongUnaryOperator;
@@ -32,7 +33,11 @@ public record Znode(
   private static final long INDEX_BYTES = 80;
 
   /** The data of a node and its last change. */
-  public record Content(@Nullable Bytes data, int version, long mzxid, long mtime) {}
+  public record Content(@Nullable Bytes data, int version, long mzxid, long mtime) {
+    public Content {
+      data = data == null ? null : data.paged();
+    }
+  }
 
   /**
    * The children of a node.
@@ -231,6 +236,11 @@ public record Znode(
   public long weightBytes() {
     long index = kind() == ZnodeKind.PERSISTENT ? 0 : INDEX_BYTES + key.length();
     return WEIGHT_BYTES + key.length() + dataLength() + acl.weightBytes() + index;
+  }
+
+  /** A session keeps the path of its ephemeral node as a text. */
+  long surchargeBytes() {
+    return acl.surchargeBytes() + (kind() == ZnodeKind.EPHEMERAL ? Surcharge.of(path()) : 0);
   }
 
   /** A hash of all fields. */

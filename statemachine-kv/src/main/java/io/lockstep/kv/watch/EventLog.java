@@ -1,59 +1,48 @@
 package io.lockstep.kv.watch;
 
-import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
-import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Invariant;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The revisions that are not compacted, each with its events and its key space. Immutable: {@link
  * #append} and {@link #compact} return a new log, in O(log n).
  *
- * <p>Revisions are stored in chunks. Each chunk holds the key space at its last revision, and these
- * key spaces share their unchanged tree nodes. A read at an old revision takes the key space of the
- * chunk and undoes the chunk's few later changes. From there on it is as fast as a read of the
- * current keys.
+ * <p>From level 7 on, the log has two series (ADR 48). A revision of <em>data</em> changes a key or
+ * a znode. All others are revisions of <em>grants</em>, and may be compacted earlier. The keys stay
+ * readable at such a revision.
+ *
+ * <p>Revisions are stored in chunks. Each chunk of data holds the key space at its last revision,
+ * and these key spaces share their unchanged tree nodes. A read at an old revision takes the key
+ * space of the chunk and undoes the chunk's few later changes.
  */
 public final class EventLog {
-  /** Memory for the tree nodes and objects of one revision. */
-  private static final int REVISION_OVERHEAD_BYTES = 1200;
+  private record Content(
+      RevisionSeries data,
+      RevisionSeries grants,
+      Revision latest,
+      KeySpace keys,
+      long nominalTotal) {}
 
-  private static final int EVENT_OVERHEAD_BYTES = 100;
-
-  /** All chunks except {@link #open}, keyed by the number of their last revision. */
-  private final OrderedMap<Long, RevisionChunk> closed;
-
-  /** The last chunk, which ends with the latest revision. */
-  private final RevisionChunk open;
-
-  /** The last compacted revision. */
-  private final long compacted;
-
-  /** The {@link Revision#weightSum} of the last compacted revision. */
-  private final long compactedWeightSum;
-
+  private final Content content;
+  private final HistoryStart start;
   private final long etcdCompaction;
   private final RevisionClock clock;
   private final RevisionsBeforeRaise beforeRaise;
 
   private EventLog(
-      OrderedMap<Long, RevisionChunk> closed,
-      RevisionChunk open,
-      long compacted,
-      long compactedWeightSum,
+      Content content,
+      HistoryStart start,
       long etcdCompaction,
       RevisionClock clock,
       RevisionsBeforeRaise beforeRaise) {
-    this.closed = closed;
-    this.open = open;
-    this.compacted = compacted;
-    this.compactedWeightSum = compactedWeightSum;
+    this.content = content;
+    this.start = start;
     this.etcdCompaction = etcdCompaction;
     this.clock = clock;
     this.beforeRaise = beforeRaise;
@@ -64,46 +53,59 @@ public final class EventLog {
     return startingAt(1, 0, Stamp.NONE, KeySpace.EMPTY, List.of());
   }
 
-  /**
-   * Creates a log with one revision. {@link EventLogCodec} then appends the later revisions of a
-   * snapshot.
-   *
-   * @param number the number of the revision
-   * @param keys the keys after the revision
-   * @param events the events of the revision
-   */
+  /** Creates a log with one revision. {@code keys} are the keys after it. */
   public static EventLog startingAt(
       long number, long clusterTimeMillis, Stamp stamp, KeySpace keys, List<Event> events) {
-    long weight = events.isEmpty() ? 0 : weightOf(events);
-    Revision first = new Revision(number, clusterTimeMillis, stamp, events, weight);
-    OrderedMap<Long, RevisionChunk> none =
-        OrderedMap.natural((last, chunk) -> chunk.sumOfDigests());
-    return new EventLog(
-        none,
-        RevisionChunk.of(first, keys),
-        number - 1,
-        0,
-        0,
-        RevisionClock.UNSET,
-        RevisionsBeforeRaise.NONE);
+    return empty(new HistoryStart(number - 1, number - 1, stamp.timeMillis(), keys, 0))
+        .with(number, clusterTimeMillis, stamp, keys, events);
+  }
+
+  /** A log that needs its first revision. */
+  static EventLog empty(HistoryStart start) {
+    Revision none = new Revision(start.compacted(), 0, Stamp.NONE, List.of(), 0, 0);
+    Content content =
+        new Content(RevisionSeries.EMPTY, RevisionSeries.EMPTY, none, start.keys(), 0);
+    return new EventLog(content, start, 0, RevisionClock.UNSET, RevisionsBeforeRaise.NONE);
   }
 
   /** Returns a log whose only revision has a higher number than the latest, and no events. */
   public EventLog raisedTo(long number, long clusterTimeMillis, Stamp stamp, KeySpace keys) {
     EventLog fresh = startingAt(number, clusterTimeMillis, stamp, keys, List.of());
     return new EventLog(
-        fresh.closed,
-        fresh.open,
-        fresh.compacted,
-        0,
-        0,
-        clock,
-        beforeRaise.plus(this, fresh.latest()));
+        fresh.content, fresh.start, 0, clock, beforeRaise.plus(this, fresh.latest()));
+  }
+
+  /** Returns a log with only the latest revision, and with {@link KeySpace#UNLOADED}. */
+  public EventLog unloaded() {
+    Revision last = latest();
+    return startingAt(
+            last.number(), last.clusterTimeMillis(), last.stamp(), KeySpace.UNLOADED, last.events())
+        .withClock(clock)
+        .withEtcdCompaction(etcdCompaction);
+  }
+
+  /** Returns this log with the rules of level 7 for all later revisions. */
+  public EventLog split() {
+    if (start.splitFrom() != 0) {
+      return this;
+    }
+    HistoryStart split =
+        new HistoryStart(
+            compacted(),
+            grantsCompacted(),
+            start.timeMillis(),
+            start.keys(),
+            latest().number() + 1);
+    return new EventLog(content, split, etcdCompaction, clock, beforeRaise);
+  }
+
+  HistoryStart oldEnd() {
+    return start;
   }
 
   /**
    * The revision that follows {@code number}; null if there is none, or if it is lost. If there is
-   * one, no later revision is lost. Until the next compaction this also finds the {@link
+   * one, no later revision of data is lost. Until the next compaction this also finds the {@link
    * RevisionsBeforeRaise}, which differ between members, so use it only for watches.
    */
   public @Nullable Revision after(long number) {
@@ -112,17 +114,32 @@ public final class EventLog {
 
   /** The latest revision. */
   public Revision latest() {
-    return open.last();
+    return content.latest;
   }
 
   /** The keys at the latest revision. */
   public KeySpace keys() {
-    return open.keys();
+    return content.keys;
   }
 
   /** The last compacted revision; the next one is the oldest in the log. */
   public long compacted() {
-    return compacted;
+    return start.compacted();
+  }
+
+  /** After this revision, the log has the events of all kinds. */
+  public long grantsCompacted() {
+    return start.grantsCompacted();
+  }
+
+  /** After this revision, the log has all events of {@code selection}. */
+  public long compactedFor(Selection selection) {
+    return selection.topic() == null ? compacted() : grantsCompacted();
+  }
+
+  /** The part of this log that has the events of all kinds. */
+  public EventLog completePart() {
+    return compact(grantsCompacted());
   }
 
   /**
@@ -135,12 +152,12 @@ public final class EventLog {
 
   /** The oldest revision that etcd's API can read, and from which it can start a watch. */
   public long oldestForEtcd() {
-    return Math.max(compacted + 1, etcdCompaction);
+    return Math.max(compacted() + 1, etcdCompaction);
   }
 
   /** Returns this log with another {@link #etcdCompaction}. */
   public EventLog withEtcdCompaction(long revision) {
-    return new EventLog(closed, open, compacted, compactedWeightSum, revision, clock, beforeRaise);
+    return new EventLog(content, start, revision, clock, beforeRaise);
   }
 
   public RevisionClock clock() {
@@ -148,23 +165,25 @@ public final class EventLog {
   }
 
   public EventLog withClock(RevisionClock changed) {
-    return new EventLog(
-        closed, open, compacted, compactedWeightSum, etcdCompaction, changed, beforeRaise);
+    return new EventLog(content, start, etcdCompaction, changed, beforeRaise);
   }
 
   /** The earliest wall-clock time for which {@link #revisionAt} has a result; 0 for none. */
   public long oldestTimeMillis() {
-    Stamp oldest = at(compacted + 1).stamp();
-    return oldest.isKnown() ? oldest.timeMillis() : clock.firstMillis();
+    return start.timeMillis() > 0 ? start.timeMillis() : clock.firstMillis();
   }
 
   /**
-   * The revision that was the latest one at a wall-clock time. Returns 0 if that revision is
-   * compacted, or if revisions had no times yet.
+   * The revision that was the latest one at a wall-clock time, or an earlier one with the same
+   * data. Returns 0 if that revision is compacted, or if revisions had no times yet.
    */
   public long revisionAt(long timeMillis) {
     long oldestTime = oldestTimeMillis();
-    return oldestTime == 0 || timeMillis < oldestTime ? 0 : lastNotAfter(timeMillis);
+    if (oldestTime == 0 || timeMillis < oldestTime) {
+      return 0;
+    }
+    long found = lastNotAfter(timeMillis);
+    return found > grantsCompacted() ? found : Math.max(compacted() + 1, dataUpTo(found));
   }
 
   /**
@@ -172,35 +191,66 @@ public final class EventLog {
    * none, returns the last compacted revision.
    */
   public long lastNotAfter(long timeMillis) {
-    long low = compacted;
-    long high = latest().number();
-    while (low < high) {
-      long middle = (low + high + 1) >>> 1;
-      if (at(middle).stamp().timeMillis() <= timeMillis) {
-        low = middle;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return low;
+    return last(compacted(), latest().number(), number -> timeMillisOf(number) <= timeMillis);
   }
 
-  /** Whether {@code revision} exists and is not compacted. */
+  /** A compacted revision of grants has the time of the data that it has left unchanged. */
+  private long timeMillisOf(long number) {
+    StoredRevision known =
+        number > grantsCompacted() ? ceiling(number) : content.data.floor(number);
+    return known == null ? start.timeMillis() : known.stamp().timeMillis();
+  }
+
+  /** Whether {@code revision} exists, and its data can be read. */
   public boolean contains(long revision) {
-    return revision > compacted && revision <= latest().number();
+    return revision > compacted() && revision <= latest().number();
   }
 
-  /** The revision with this number; the log must {@linkplain #contains contain} it. */
+  /**
+   * The revision with this number; the log must {@linkplain #contains contain} it. A compacted
+   * revision of grants has no events and no stamp, and the cluster time of the next known one.
+   */
   public Revision at(long number) {
-    Invariant.check(contains(number), "the log contains the revision", number, compacted);
-    RevisionChunk chunk = chunkOf(number);
-    return chunk.get(chunk.position(number));
+    Invariant.check(contains(number), "the log contains the revision", number, compacted());
+    StoredRevision found = ceiling(number);
+    return found.number() == number
+        ? found.unpacked()
+        : new Revision(number, found.clusterTimeMillis(), Stamp.NONE, List.of(), 0, 0);
+  }
+
+  private StoredRevision ceiling(long number) {
+    if (number == latest().number()) {
+      return latest();
+    }
+    StoredRevision data = content.data.ceiling(number);
+    StoredRevision grants =
+        data != null && data.number() == number ? null : content.grants.ceiling(number);
+    return grants == null || data != null && data.number() < grants.number()
+        ? Invariant.present(data, "the latest revision is in a series")
+        : grants;
+  }
+
+  /** The last revision up to {@code number} that may change data; a compacted one for none. */
+  public long dataUpTo(long number) {
+    StoredRevision found = content.data.floor(number);
+    return found == null ? compacted() : found.number();
+  }
+
+  /** The first revision from {@code number} on that may change data; a future one for none. */
+  public long dataFrom(long number) {
+    StoredRevision found = content.data.ceiling(number);
+    return found == null ? latest().number() + 1 : found.number();
   }
 
   /** The keys at a revision; the log must {@linkplain #contains contain} it. */
   public KeySpace keysAt(long number) {
-    Invariant.check(contains(number), "the log contains the revision", number, compacted);
-    return chunkOf(number).keysAt(number);
+    Invariant.check(contains(number), "the log contains the revision", number, compacted());
+    if (number == latest().number()) {
+      return keys();
+    }
+    long changed = dataUpTo(number);
+    RevisionChunk chunk = contains(changed) ? content.data.chunkFrom(changed) : null;
+    return chunk == null ? start.keys() : chunk.keysAt(changed);
   }
 
   /**
@@ -208,7 +258,7 @@ public final class EventLog {
    * later changes that can share a chunk with the revision.
    */
   public KeySpace keysAt(long number, WorkMeter meter) {
-    RevisionCursor revisions = from(number);
+    RevisionCursor revisions = dataAfter(number - 1);
     int changes = 0;
     for (Revision next = revisions.next(); next != null; next = revisions.next()) {
       changes += next.events().size();
@@ -224,44 +274,45 @@ public final class EventLog {
     return keysAt(number);
   }
 
-  /** An upper bound of the number of events after a revision that the log contains. */
+  /** An upper bound of the number of changes of data after a revision that the log contains. */
   public long eventsAfterMax(long number) {
-    return (latest().weightSum() - at(number).weightSum()) / EVENT_OVERHEAD_BYTES;
+    return content.data.weightAfter(number) / RevisionWeights.EVENT_BYTES;
   }
 
   /** A cursor before a revision; the log must {@linkplain #contains contain} it. */
   public RevisionCursor from(long number) {
-    Invariant.check(contains(number), "the log contains the revision", number, compacted);
-    if (isInOpenChunk(number)) {
-      return new RevisionCursor(open, number, null, open);
-    }
-    MapCursor<Long, RevisionChunk> chunks = closed.cursor(number);
-    RevisionChunk first =
-        Invariant.present(chunks.nextValue(), "each known revision is in a chunk");
-    return new RevisionCursor(first, number, chunks, open);
+    Invariant.check(contains(number), "the log contains the revision", number, compacted());
+    return new RevisionCursor(content.data, content.grants, number);
   }
 
-  private boolean isInOpenChunk(long number) {
-    return number >= open.first().number();
+  /** A cursor after a revision that skips the revisions of grants. */
+  public RevisionCursor dataAfter(long number) {
+    return new RevisionCursor(content.data, RevisionSeries.EMPTY, number + 1);
   }
 
-  private RevisionChunk chunkOf(long number) {
-    return isInOpenChunk(number)
-        ? open
-        : Invariant.present(closed.cursor(number).nextValue(), "each known revision is in a chunk");
+  /** The size of the log, as the quota counts it. */
+  public long weightBytes() {
+    return content.data.weight() + content.grants.weight();
+  }
+
+  /** The part of {@link #weightBytes} before a revision. */
+  public long weightBefore(long number) {
+    return weightBytes() - weightAfter(number - 1);
+  }
+
+  /** The part of {@link #weightBytes} after a revision. */
+  public long weightAfter(long number) {
+    return content.data.weightAfter(number) + content.grants.weightAfter(number);
   }
 
   /**
-   * The size of the log, as the quota counts it: the replaced records of keys, the events of other
-   * objects, and an overhead for each revision and event.
+   * The {@linkplain RevisionWeights#nominal nominal weight} after a revision from {@link
+   * #grantsCompacted} on.
    */
-  public long weightBytes() {
-    return latest().weightSum() - compactedWeightSum;
-  }
-
-  /** The part of {@link #weightBytes} before a revision that the log contains. */
-  public long weightBefore(long number) {
-    return number - 1 == compacted ? 0 : at(number - 1).weightSum() - compactedWeightSum;
+  public long nominalWeightAfter(long number) {
+    return number == latest().number()
+        ? 0
+        : content.nominalTotal - ceiling(number + 1).nominalBefore();
   }
 
   /**
@@ -270,37 +321,45 @@ public final class EventLog {
    * @param previousWeight the size of the record that the change replaces; 0 if the key is new
    */
   public static long weightOfAppend(long previousWeight) {
-    return REVISION_OVERHEAD_BYTES + weightOfChange(previousWeight);
+    return RevisionWeights.REVISION_BYTES + weightOfChange(previousWeight);
   }
 
   /** As {@link #weightOfAppend}, for a further change in the same revision. */
   public static long weightOfChange(long previousWeight) {
-    return EVENT_OVERHEAD_BYTES + previousWeight;
+    return RevisionWeights.EVENT_BYTES + previousWeight;
   }
 
   public EventLog append(long clusterTimeMillis, Stamp stamp, KeySpace keys, List<Event> events) {
     Invariant.check(!events.isEmpty(), "a revision changes something");
-    Revision before = open.last();
-    long weightSum = before.weightSum() + weightOf(events);
-    Revision next = new Revision(before.number() + 1, clusterTimeMillis, stamp, events, weightSum);
-    if (open.hasRoomFor(next.events())) {
-      return new EventLog(
-          closed,
-          open.with(next, keys),
-          compacted,
-          compactedWeightSum,
-          etcdCompaction,
-          clock,
-          beforeRaise);
+    return with(latest().number() + 1, clusterTimeMillis, stamp, keys, events);
+  }
+
+  /** Adds a revision after the latest, or after compacted revisions of grants. */
+  EventLog with(
+      long number, long clusterTimeMillis, Stamp stamp, KeySpace keys, List<Event> events) {
+    boolean isSplit = start.isSplitAt(number);
+    boolean ofGrants = isSplit && !RevisionWeights.changesData(events);
+    RevisionSeries series = ofGrants ? content.grants : content.data;
+    Revision next =
+        new Revision(
+            number, clusterTimeMillis, stamp, events, series.totalWeight(), content.nominalTotal);
+    long nominal = events.isEmpty() ? 0 : RevisionWeights.nominal(events);
+    if (ofGrants && RevisionWeights.isPacked(events, nominal)) {
+      PackedRevision packed = PackedRevision.of(next);
+      series =
+          series.append(packed, RevisionWeights.ofPacked(packed.events(), nominal), KeySpace.EMPTY);
+    } else {
+      long weight = isSplit ? RevisionWeights.ofUnpacked(events, nominal) : nominal;
+      series = series.append(next, weight, ofGrants ? KeySpace.EMPTY : keys);
     }
-    return new EventLog(
-        closed.put(before.number(), open),
-        RevisionChunk.of(next, keys),
-        compacted,
-        compactedWeightSum,
-        etcdCompaction,
-        clock,
-        beforeRaise);
+    Content grown =
+        new Content(
+            ofGrants ? content.data : series,
+            ofGrants ? series : content.grants,
+            next,
+            keys,
+            content.nominalTotal + nominal);
+    return new EventLog(grown, start, etcdCompaction, clock, beforeRaise);
   }
 
   /**
@@ -309,31 +368,51 @@ public final class EventLog {
    */
   public EventLog compact(long upTo) {
     long floor = Math.min(upTo, latest().number() - 1);
-    if (floor <= compacted) {
+    if (floor <= compacted()) {
       return this;
     }
     long oldest = floor + 1;
-    long weightSum = at(floor).weightSum();
-    OrderedMap<Long, RevisionChunk> later = closed.from(oldest);
-    if (isInOpenChunk(oldest)) {
-      return new EventLog(
-          later,
-          open.from(oldest),
-          floor,
-          weightSum,
-          etcdCompaction,
-          clock,
-          RevisionsBeforeRaise.NONE);
-    }
-    RevisionChunk first = chunkOf(oldest);
-    return new EventLog(
-        later.put(first.last().number(), first.from(oldest)),
-        open,
-        floor,
-        weightSum,
-        etcdCompaction,
-        clock,
-        RevisionsBeforeRaise.NONE);
+    KeySpace oldestKeys = dataFrom(oldest) == oldest ? KeySpace.EMPTY : keysAt(oldest);
+    return from(
+        new HistoryStart(
+            floor,
+            Math.max(floor, grantsCompacted()),
+            timeMillisOf(oldest),
+            oldestKeys,
+            start.splitFrom()));
+  }
+
+  /** As {@link #compact}, only for the revisions of grants. */
+  public EventLog compactGrants(long upTo) {
+    StoredRevision last = content.grants.floor(Math.min(upTo, latest().number() - 1));
+    return last == null
+        ? this
+        : from(
+            new HistoryStart(
+                compacted(), last.number(), start.timeMillis(), start.keys(), start.splitFrom()));
+  }
+
+  private EventLog from(HistoryStart later) {
+    Content kept =
+        new Content(
+            content.data.from(later.compacted() + 1),
+            content.grants.from(later.grantsCompacted() + 1),
+            latest(),
+            keys(),
+            content.nominalTotal);
+    return new EventLog(kept, later, etcdCompaction, clock, RevisionsBeforeRaise.NONE);
+  }
+
+  /**
+   * Compacts until at most {@code bytesMax} remain: first grants, and then data. The revisions
+   * after {@code upTo} stay.
+   */
+  public EventLog shrink(long bytesMax, long upTo) {
+    long room = bytesMax - content.data.weight();
+    long grants =
+        last(grantsCompacted(), upTo, number -> content.grants.weightAfter(number - 1) > room);
+    EventLog thinned = compactGrants(grants);
+    return thinned.compact(Math.min(upTo, thinned.floorByWeight(bytesMax)));
   }
 
   /**
@@ -341,18 +420,15 @@ public final class EventLog {
    * remain. Never returns the latest revision, even if that revision alone exceeds the limit.
    */
   public long floorByWeight(long bytesMax) {
-    long low = compacted;
-    long high = latest().number() - 1;
-    while (low < high) {
-      long middle = (low + high) >>> 1;
-      long sum = middle == compacted ? compactedWeightSum : at(middle).weightSum();
-      if (latest().weightSum() - sum <= bytesMax) {
-        high = middle;
-      } else {
-        low = middle + 1;
-      }
-    }
-    return low;
+    return last(compacted(), latest().number() - 1, number -> weightAfter(number - 1) > bytesMax);
+  }
+
+  /** As {@link #floorByWeight} with nominal weights, but at least {@link #grantsCompacted}. */
+  public long floorByNominalWeight(long bytesMax) {
+    return last(
+        grantsCompacted(),
+        latest().number() - 1,
+        number -> nominalWeightAfter(number - 1) > bytesMax);
   }
 
   /**
@@ -360,11 +436,19 @@ public final class EventLog {
    * latest revision of the log. If there is none, returns the last compacted revision.
    */
   public long floorByAge(long clusterTimeMillis) {
-    long low = compacted;
-    long high = latest().number() - 1;
+    return last(
+        compacted(),
+        latest().number() - 1,
+        number -> ceiling(number).clusterTimeMillis() < clusterTimeMillis);
+  }
+
+  /** A binary search for the last revision that matches; {@code after} if none does. */
+  private static long last(long after, long upTo, LongPredicate matches) {
+    long low = after;
+    long high = low < upTo && matches.test(low + 1) ? upTo : low;
     while (low < high) {
       long middle = (low + high + 1) >>> 1;
-      if (at(middle).clusterTimeMillis() < clusterTimeMillis) {
+      if (matches.test(middle)) {
         low = middle;
       } else {
         high = middle - 1;
@@ -375,35 +459,8 @@ public final class EventLog {
 
   /** A hash of all revisions and events. */
   public long digest() {
-    long sum = closed.sumOfDigests() + open.sumOfDigests();
-    Digest digest = clock.addTo(new Digest(latest().number() - compacted).add(sum));
+    long sum = content.data.sumOfDigests() + content.grants.sumOfDigests();
+    Digest digest = start.addTo(clock.addTo(new Digest(latest().number() - compacted()).add(sum)));
     return (etcdCompaction == 0 ? digest : digest.add(etcdCompaction)).value();
-  }
-
-  static long weightOf(List<Event> events) {
-    long weight = REVISION_OVERHEAD_BYTES;
-    for (Event event : events) {
-      weight += EVENT_OVERHEAD_BYTES + bytesOf(event);
-    }
-    return weight;
-  }
-
-  /** For a change of a key, the size of the replaced record; for any other event, its own size. */
-  private static long bytesOf(Event event) {
-    return switch (event) {
-      case Event.OfKey change -> {
-        KeyRecord previous = change.previous();
-        yield previous == null ? 0 : previous.weightBytes();
-      }
-      case Event.OfLock change -> change.weightBytes();
-      case Event.OfElection change -> change.weightBytes();
-      case Event.OfSemaphore change -> change.weightBytes();
-      case Event.OfLease change -> change.weightBytes();
-      case Event.OfNumber change -> change.weightBytes();
-      case Event.OfNode change -> change.weightBytes();
-      case Event.OfOnce change -> change.weightBytes();
-      case Event.OfShard change -> change.weightBytes();
-      case Event.OfMember change -> change.weightBytes();
-    };
   }
 }

@@ -1,7 +1,9 @@
 package io.lockstep.kv.watch;
 
+import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.KeySpaceCodec;
@@ -18,6 +20,7 @@ import io.lockstep.raft.spi.ItemWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of an {@link EventLog} in snapshots: its revisions, the oldest first, each followed
@@ -47,14 +50,27 @@ public final class EventLogCodec {
     this.keys = oldestKeys;
   }
 
-  public static void write(ItemWriter out, EventLog log, StampCodec stamps) throws IOException {
+  public static void write(ItemWriter out, EventLog log, int level) throws IOException {
+    StampCodec stamps = new StampCodec(level);
     long oldest = log.compacted() + 1;
-    out.begin().varint(oldest).varint(log.latest().number() - oldest);
+    ByteWriter bounds = out.begin().varint(oldest).varint(log.latest().number() - oldest);
+    if (level >= Level.SEVENTH) {
+      HistoryStart start = log.oldEnd();
+      bounds
+          .varint(start.grantsCompacted() - start.compacted())
+          .varint(start.timeMillis())
+          .varint(start.splitFrom());
+    }
     out.end();
+    long previous = log.compacted();
     RevisionCursor revisions = log.from(oldest);
     for (Revision next = revisions.next(); next != null; next = revisions.next()) {
       ByteWriter head = out.begin().varint(next.clusterTimeMillis()).varint(next.events().size());
       stamps.write(head, next.stamp());
+      if (previous < log.grantsCompacted()) {
+        head.varint(next.number() - previous - 1);
+      }
+      previous = next.number();
       out.end();
       for (Event event : next.events()) {
         ByteWriter item = out.begin();
@@ -91,29 +107,43 @@ public final class EventLogCodec {
    *
    * @param oldestKeys the keys after the oldest revision of the log
    */
-  public static EventLog read(ItemReader in, KeySpace oldestKeys, StampCodec stamps)
-      throws IOException {
+  public static EventLog read(ItemReader in, KeySpace oldestKeys, int level) throws IOException {
     ByteReader head = in.next();
     long oldest = Fields.number(head);
     long later = Fields.number(head);
-    head.end();
     if (oldest == 0) {
       throw new Malformed("revisions begin at 1");
     }
-    EventLogCodec reader = new EventLogCodec(in, stamps, oldest, oldestKeys);
-    EventLog log = EventLog.start();
-    for (long i = 0; i <= later; i++) {
-      log = reader.readRevision(oldest + i, log);
+    EventLog log = null;
+    if (level >= Level.SEVENTH) {
+      long grantsCompacted = oldest - 1 + FieldCodec.number(head, later);
+      log =
+          EventLog.empty(
+              new HistoryStart(
+                  oldest - 1,
+                  grantsCompacted,
+                  Fields.number(head),
+                  oldestKeys,
+                  Fields.number(head)));
     }
+    head.end();
+    EventLogCodec reader = new EventLogCodec(in, new StampCodec(level), oldest, oldestKeys);
+    do {
+      log = reader.readRevision(log);
+    } while (log.latest().number() - oldest < later);
     return log;
   }
 
-  /** Returns {@code log} with the next revision. The oldest revision starts a new log. */
-  private EventLog readRevision(long number, EventLog log) throws IOException {
+  /** Returns {@code log} with the next revision. Starts a new log for null. */
+  private EventLog readRevision(@Nullable EventLog log) throws IOException {
     ByteReader head = in.next();
     long clusterTimeMillis = Fields.number(head);
     long count = Fields.number(head);
     Stamp stamp = stamps.read(head);
+    long number = log == null ? oldest : log.latest().number() + 1;
+    if (log != null && number <= log.grantsCompacted()) {
+      number += FieldCodec.number(head, log.grantsCompacted() + 1 - number); // compacted grants
+    }
     head.end();
     if (count == 0 && number != oldest) {
       throw new Malformed("revision " + number + " has no events");
@@ -130,9 +160,9 @@ public final class EventLogCodec {
           });
       item.end();
     }
-    return number == oldest
+    return log == null
         ? EventLog.startingAt(number, clusterTimeMillis, stamp, keys, events)
-        : log.append(clusterTimeMillis, stamp, keys, events);
+        : log.with(number, clusterTimeMillis, stamp, keys, events);
   }
 
   private static Event readOfNode(ByteReader item, long revision, List<Event> earlier) {

@@ -9,16 +9,30 @@ import java.util.List;
  *
  * @param clusterTimeMillis the cluster time at which it was created
  * @param stamp its wall-clock time and its author
- * @param events the changes of this revision; empty only in the first revision of a cluster, and in
- *     a revision to which the cluster was raised
- * @param weightSum the running total of the bytes that this revision and all earlier ones count
- *     against the quota. In a log that was read from a snapshot, the sum begins with the oldest
- *     revision of the snapshot
+ * @param events the changes of this revision. There are none in the first revision of a cluster, in
+ *     a revision to which the cluster was raised, and in a compacted revision of grants
+ * @param weightBefore for the history's own use, like {@code nominalBefore}
  */
 public record Revision(
-    long number, long clusterTimeMillis, Stamp stamp, List<Event> events, long weightSum) {
+    long number,
+    long clusterTimeMillis,
+    Stamp stamp,
+    List<Event> events,
+    long weightBefore,
+    long nominalBefore)
+    implements StoredRevision {
   public Revision {
     events = List.copyOf(events);
+  }
+
+  @Override
+  public int changes() {
+    return events.size();
+  }
+
+  @Override
+  public Revision unpacked() {
+    return this;
   }
 
   long digest() {

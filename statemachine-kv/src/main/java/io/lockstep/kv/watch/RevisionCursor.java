@@ -1,45 +1,51 @@
 package io.lockstep.kv.watch;
 
-import io.lockstep.kv.map.MapCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the revisions of one {@link EventLog} in order. Owned by one thread; each step takes O(1).
+ * Walks the revisions of one {@link EventLog} in order, without the compacted ones. Owned by one
+ * thread.
  */
 public final class RevisionCursor {
-  private final @Nullable MapCursor<Long, RevisionChunk> closed;
-  private final RevisionChunk open;
-  private RevisionChunk chunk;
-  private int position;
+  private final Walk data;
+  private final Walk grants;
 
-  /**
-   * A cursor before revision {@code number}.
-   *
-   * @param first the chunk with that revision
-   * @param closed the chunks between {@code first} and {@code open}; null if {@code first} is the
-   *     open chunk
-   */
-  RevisionCursor(
-      RevisionChunk first,
-      long number,
-      @Nullable MapCursor<Long, RevisionChunk> closed,
-      RevisionChunk open) {
-    this.closed = closed;
-    this.open = open;
-    chunk = first;
-    position = first.position(number);
+  /** A cursor before revision {@code number}. */
+  RevisionCursor(RevisionSeries data, RevisionSeries grants, long number) {
+    this.data = new Walk(data, number);
+    this.grants = new Walk(grants, number);
   }
 
-  /** The next revision; null after the latest. */
+  /** The next revision; null after the last. */
   public @Nullable Revision next() {
-    if (position == chunk.size()) {
-      if (chunk == open) {
+    return (data.nextNumber() < grants.nextNumber() ? data : grants).next();
+  }
+
+  private static final class Walk {
+    private final RevisionSeries series;
+    private @Nullable RevisionChunk chunk;
+    private int position;
+
+    Walk(RevisionSeries series, long number) {
+      this.series = series;
+      chunk = series.chunkFrom(number);
+      position = chunk == null ? 0 : chunk.position(number);
+    }
+
+    long nextNumber() {
+      return chunk == null ? Long.MAX_VALUE : chunk.get(position).number();
+    }
+
+    @Nullable Revision next() {
+      if (chunk == null) {
         return null;
       }
-      RevisionChunk following = closed == null ? null : closed.nextValue();
-      chunk = following == null ? open : following;
-      position = 0;
+      StoredRevision found = chunk.get(position++);
+      if (position == chunk.size()) {
+        chunk = series.chunkFrom(found.number() + 1);
+        position = 0;
+      }
+      return found.unpacked();
     }
-    return chunk.get(position++);
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class RevisionsBeforeRaise {
   static final RevisionsBeforeRaise NONE = new RevisionsBeforeRaise(new TreeMap<>());
 
-  /** As {@link EventLog#weightBytes} counts. This is at most 3,500 revisions. */
+  /** As {@link RevisionWeights#nominal} counts. This is at most 3,500 revisions. */
   private static final long BYTES_MAX = 4 << 20;
 
   /** Each revision by the number of the one before it, because a raise skips numbers. */
@@ -28,9 +28,9 @@ final class RevisionsBeforeRaise {
   RevisionsBeforeRaise plus(EventLog log, Revision raised) {
     NavigableMap<Long, Revision> kept = new TreeMap<>();
     long latest = log.latest().number();
-    long floor = log.floorByWeight(BYTES_MAX);
+    long floor = log.floorByNominalWeight(BYTES_MAX);
     // The log has its latest revision at any size.
-    if (log.weightBytes() - log.weightBefore(latest) > BYTES_MAX) {
+    if (log.nominalWeightAfter(latest - 1) > BYTES_MAX) {
       floor = latest;
     }
     if (floor == log.compacted()) {
@@ -40,9 +40,10 @@ final class RevisionsBeforeRaise {
       kept.put(previous, log.at(previous + 1));
     }
     kept.put(latest, raised);
-    long bytes = kept.values().stream().mapToLong(one -> EventLog.weightOf(one.events())).sum();
+    long bytes =
+        kept.values().stream().mapToLong(one -> RevisionWeights.nominal(one.events())).sum();
     while (bytes > BYTES_MAX) {
-      bytes -= EventLog.weightOf(kept.pollFirstEntry().getValue().events());
+      bytes -= RevisionWeights.nominal(kept.pollFirstEntry().getValue().events());
     }
     return new RevisionsBeforeRaise(kept);
   }

@@ -107,19 +107,22 @@ public final class WatchCursor {
     if (open != null) {
       return nextPart(open, head);
     }
-    if (position < log.compacted()) {
-      Revision kept = hasBegun ? log.after(position) : null;
-      return kept == null ? new Gap(log.compacted() + 1) : nextPart(kept, head);
+    long compacted = log.compactedFor(selection);
+    if (position < compacted) {
+      Revision kept = hasBegun && position < log.compacted() ? log.after(position) : null;
+      return kept == null ? new Gap(compacted + 1) : nextPart(kept, head);
     }
     hasBegun = true;
     if (position >= head) {
       return new Changes(List.of(), position, false);
     }
     List<Frame> frames = new ArrayList<>();
-    RevisionCursor revisions = log.from(position + 1);
+    RevisionCursor revisions =
+        selection.topic() == null ? log.dataAfter(position) : log.from(position + 1);
     long bytes = 0;
     while (examined < EventBlocks.BLOCK_EVENTS && position < head && bytes < bytesMax) {
       Revision revision = revisions.next();
+      position = revision == null ? head : revision.number() - 1;
       if (revision == null) {
         break;
       }

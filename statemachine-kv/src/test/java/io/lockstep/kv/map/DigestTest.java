@@ -18,4 +18,10 @@ class DigestTest {
         new Digest(1).add(Bytes.copyOf(bytes, 0, 8)).value());
     assertEquals(new Digest(1).add(0).add(0).value(), new Digest(1).add(Bytes.EMPTY).value());
   }
+
+  @Test
+  void pagesDoNotChangeTheHash() {
+    Bytes whole = Bytes.utf8("abc".repeat(100_001));
+    assertEquals(new Digest(1).add(whole).value(), new Digest(1).add(whole.paged()).value());
+  }
 }

@@ -54,6 +54,7 @@ public final class ModelComparison {
     assertEquals(model.revision(), view.revision(), "revision");
     assertEquals(model.history.compacted, view.compactedRevision(), "compacted revision");
     assertEquals(model.history.etcdCompaction, view.events().etcdCompaction());
+    assertEquals(model.history.grantsCompacted(), view.events().grantsCompacted());
     assertEquals(model.level, view.level(), "level");
     assertEquals(model.limits, view.limits(), "limits");
     assertEquals(model.nextDueMillis(), view.metrics().nextDueMillis(), "next due");
@@ -329,7 +330,7 @@ public final class ModelComparison {
   public void compareEvents(long after) {
     for (long revision = after + 1; revision <= view.revision(); revision++) {
       List<Event> expected = model.history.at(revision).events();
-      if (view.readable(revision)) {
+      if (view.readable(revision) && !model.history.isThinned(revision)) {
         assertEquals(expected, view.events().at(revision).events(), "events");
         assertEquals(model.history.at(revision).stamp(), view.events().at(revision).stamp());
         for (Event event : view.events().at(revision).events()) {

@@ -22,12 +22,14 @@ import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.kv.watch.Event.ShardChange;
 import io.lockstep.kv.watch.LockTimes;
 import io.lockstep.kv.watch.LockTimes.Outcome;
+import io.lockstep.kv.watch.RevisionWeights;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The revisions, each with its events and a full copy of the keys after it. */
@@ -59,6 +61,11 @@ public final class ModelHistory {
 
   public long compacted;
 
+  /** The revisions that may leave the history early, and the last one that has. */
+  private final TreeSet<Long> ofGrants = new TreeSet<>();
+
+  private long lastThinned;
+
   /** The revision of the latest compaction through etcd's API. */
   long etcdCompaction;
 
@@ -69,7 +76,13 @@ public final class ModelHistory {
 
   private void add(RevisionState state) {
     all.add(state);
-    weights.add(state.weight());
+    boolean isSplit = model.level >= 7 && !state.events().isEmpty();
+    weights.add(isSplit ? RevisionWeights.actual(state.events()) : state.weight());
+    if (isSplit
+        && state.events().stream()
+            .noneMatch(one -> one instanceof Event.OfKey || one instanceof Event.OfNode)) {
+      ofGrants.add(state.revision());
+    }
   }
 
   public long revision() {
@@ -324,7 +337,21 @@ public final class ModelHistory {
         model.limits.quotaBytes() == 0 ? 0 : model.usedBytes() - model.limits.quotaBytes();
     if (model.level >= 2 && excess > 0) {
       long allowed = Math.max(model.limits.historyBytesMax(), weight() - excess);
-      while (compacted < revision() - 1 && weight() > allowed) {
+      // No revision leaves earlier than it would at level 6.
+      long last = revision() - 1;
+      for (long kept = at(revision()).weight(); last > grantsCompacted(); last--) {
+        kept += at(last).weight();
+        if (kept > allowed) {
+          break;
+        }
+      }
+      for (long revision : ofGrants.subSet(grantsCompacted(), false, last, true)) {
+        if (weight() > allowed) {
+          weights.set((int) revision - 1, 0L);
+          lastThinned = revision;
+        }
+      }
+      while (compacted < last && weight() > allowed) {
         compacted++;
       }
     }
@@ -336,5 +363,17 @@ public final class ModelHistory {
       sum += weights.get((int) revision - 1);
     }
     return sum;
+  }
+
+  public long grantsCompacted() {
+    return Math.max(compacted, lastThinned);
+  }
+
+  boolean isThinned(long revision) {
+    return revision <= lastThinned && ofGrants.contains(revision);
+  }
+
+  long weightOf(long revision) {
+    return weights.get((int) revision - 1);
   }
 }

@@ -461,6 +461,7 @@ public final class ModelLeases {
               + model.locks.locksHeldBy(id).size()
               + model.waiters.locksAwaitedBy(id).size();
       sum += 400 + 40 * attached + weight(running.get(id).labels);
+      sum += model.level >= 7 ? 40L * running.get(id).labels.size() : 0;
       sum +=
           running.get(id).latestLost().stream().mapToLong(lost -> 64 + lost.name().length()).sum();
     }

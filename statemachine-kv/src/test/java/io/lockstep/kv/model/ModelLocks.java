@@ -573,7 +573,9 @@ public final class ModelLocks {
     long sum = 0;
     for (Lock lock : byName.values()) {
       sum += 900 + lock.name.text().length() + 400L * lock.queue.size();
-      sum += 400L * Math.max(0, lock.grants.size() - 1);
+      int others = Math.max(0, lock.grants.size() - 1);
+      long surcharge = model.level >= 7 ? 256 + lock.name.text().length() : 0;
+      sum += 400L * others + surcharge * (others + lock.queue.size());
       sum += lock.queue.stream().mapToLong(one -> one.acquire.request().value().length()).sum();
       sum += lock.grants.stream().mapToLong(one -> one.value().length()).sum();
       sum +=

@@ -136,7 +136,7 @@ final class ModelReverts {
   @Nullable Failure refusalToKeep(long revision) {
     long needed = model.usedBytes() + model.history.openWeight() + 8_192;
     for (long older = model.history.compacted + 1; older < revision; older++) {
-      needed -= model.history.at(older).weight();
+      needed -= model.history.weightOf(older);
     }
     long quota = model.limits.quotaBytes();
     return quota > 0 && needed > quota ? new Failure.QuotaExceeded(needed, quota) : null;

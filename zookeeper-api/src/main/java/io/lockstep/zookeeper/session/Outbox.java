@@ -122,7 +122,7 @@ final class Outbox {
     for (int at = 0; at < chunk.length; ) {
       Bytes piece = ready.element();
       int length = Math.min(chunk.length - at, piece.length() - firstPieceSent);
-      piece.asBuffer().get(firstPieceSent, chunk, at, length);
+      piece.copyTo(firstPieceSent, chunk, at, length);
       at += length;
       firstPieceSent += length;
       if (firstPieceSent == piece.length()) {

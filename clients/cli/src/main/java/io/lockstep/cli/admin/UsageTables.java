@@ -40,6 +40,9 @@ final class UsageTables {
               + ", with "
               + Text.size(response.number("tree_bytes")));
     }
+    if (response.has("history")) {
+      output.line("History  " + history(response.get("history")));
+    }
     if (response.has("used_bytes") || response.has("keys")) {
       output.line("");
     }
@@ -150,5 +153,15 @@ final class UsageTables {
     return row.has(field)
         ? Bytes.of(row.text(field))
         : Bytes.of(Base64.getUrlDecoder().decode(row.text(field + "_b64")));
+  }
+
+  private static String history(Json history) {
+    StringBuilder text = new StringBuilder(Text.size(history.number("bytes")));
+    for (Json share : history.list("locks")) {
+      text.append(
+          (share.flag("prefix") ? ", %s%% for the %ss '%s*'" : ", %s%% for the %s '%s'")
+              .formatted(share.number("percent"), share.text("kind"), share.text("name")));
+    }
+    return text.toString();
   }
 }
