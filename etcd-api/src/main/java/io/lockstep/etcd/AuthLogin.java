@@ -41,19 +41,17 @@ final class AuthLogin {
 
   static void serve(EtcdCall call, AuthenticateRequest request) {
     call.access().allowAlways();
-    if (call.coordinator().view().access().mode() == AuthMode.OFF) {
+    call.readPublic(view -> check(call, view, request.getName(), request.getPassword()));
+  }
+
+  private static void check(EtcdCall call, KvView view, String name, String password) {
+    if (view.access().mode() == AuthMode.OFF) {
       throw new EtcdException(NOT_ENABLED);
     }
-    String name = request.getName();
-    String password = request.getPassword();
     if (!Principal.isValidName(name)) {
       throw new EtcdException(FAILED);
     }
     call.auditRecord().login(name);
-    call.readPublic(view -> check(call, view, name, password));
-  }
-
-  private static void check(EtcdCall call, KvView view, String name, String password) {
     User user = view.access().user(name);
     Login login =
         new Login(

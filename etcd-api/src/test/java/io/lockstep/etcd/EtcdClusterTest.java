@@ -301,4 +301,26 @@ class EtcdClusterTest {
       assertEquals(403, http.post("/v3/kv/txn", txn.formatted("YQ==", "Yg=="), ann).status());
     }
   }
+
+  @Test
+  void laggingFollowerDoesNotSayThatAuthenticationIsOff() throws Exception {
+    try (Trio trio = new Trio()) {
+      Runnable resume = trio.follower.pauseApplying();
+      try {
+        TestUsers users = new TestUsers(trio.leader);
+        users.administrator();
+        users.mode(AuthMode.ENFORCE);
+        var login =
+            trio.follower
+                .client()
+                .post(
+                    "/v3/auth/authenticate",
+                    "{\"name\":\"a\",\"password\":\"b\"}",
+                    "Request-Timeout: 200ms");
+        assertEquals(503, login.status(), login.text());
+      } finally {
+        resume.run();
+      }
+    }
+  }
 }

@@ -53,6 +53,7 @@ public final class Coordinator {
   private final ForwardedProposals forwardedProposals;
   private final ProposalRouter router;
   private final LinearizableReads reads;
+  private final AccessAnswers accessAnswers;
   private final RevisionWaits revisionWaits;
   private final LatchWaits latchWaits;
   private final LockWaits lockWaits;
@@ -72,6 +73,7 @@ public final class Coordinator {
     RenewalBatcher renewals =
         new RenewalBatcher(parts, this::endsWithin, options, SERVICE_PRINCIPAL);
     reads = new LinearizableReads(parts, sweeper, options);
+    accessAnswers = new AccessAnswers(parts.views(), reads);
     IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
     revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
     HandOverCoalescer handOvers = new HandOverCoalescer(parts, revisionWaits, this::confirmEarly);
@@ -111,7 +113,8 @@ public final class Coordinator {
     } else if (hasLostLeader() && shouldTryAnotherNode(request.command(), deadlineNanos)) {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.NO_LEADER));
     } else {
-      router.submit(request, deadlineNanos, callback);
+      router.submit(
+          request, deadlineNanos, accessAnswers.delay(request.command(), deadlineNanos, callback));
     }
   }
 
@@ -401,7 +404,7 @@ public final class Coordinator {
     return switch (renewal) {
       case Renewal.OfLease(LeaseId lease) -> endsWithin(view, lease, millis);
       case Renewal.OfKey(Bytes key) -> {
-        KeyRecord record = view.get(key);
+        KeyRecord record = view.isUnloaded() ? null : view.get(key);
         LeaseId lease = record == null ? null : record.meta().lease();
         yield lease != null && endsWithin(view, lease, millis);
       }

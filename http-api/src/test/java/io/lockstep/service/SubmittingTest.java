@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.GrantReference;
@@ -375,5 +377,21 @@ class SubmittingTest {
     assertEquals(0, idle.states.view().historyShortfallMillis());
     idle.time.advance(120_000);
     assertTrue(idle.proposed.isEmpty());
+  }
+
+  @Test
+  void changeOfAccessIsAcknowledgedOnlyWhenThisNodeHasPublishedIt() {
+    CoordinatorFixture follower = new CoordinatorFixture();
+    follower.applyElsewhere(new Command.RaiseLevel(Level.NEWEST));
+    var answers =
+        follower.submit(
+            new Command.ChangeAccess(0, new AccessChange.SetMode(AuthMode.ENFORCE)), 5_000);
+
+    follower.commitWithoutPublishing();
+    assertEquals(List.of(), answers.all);
+
+    follower.states.publish();
+    follower.reads.getFirst().current(follower.states.view().appliedIndex());
+    assertInstanceOf(SubmissionResult.Done.class, answers.only());
   }
 }
