@@ -74,6 +74,9 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 	connection := c.pool.take(k)
 	if err := k.exchange(connection, request, response); err != nil {
 		if !connected.Load() {
+			if connection.isOpen() && time.Since(began) > time.Second {
+				c.outage.slowHandshake(k.route, c.now())
+			}
 			c.pool.give(connection) // Its handshake may still succeed.
 			return nil, err
 		}

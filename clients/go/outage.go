@@ -21,6 +21,8 @@ type outage struct {
 	ongoing          bool
 	began, lastFault time.Duration
 	over             chan struct{} // is closed at the end of a long outage
+	slowRoute        route         // has last accepted a connection without a handshake in time
+	slowAt           time.Duration
 }
 
 // pause records a failure, and returns a random pause of up to a quarter of the outage.
@@ -32,6 +34,19 @@ func (o *outage) pause(now time.Duration) time.Duration {
 	}
 	o.lastFault = now
 	return jitter(max(time.Millisecond, min((now-o.began)/4, outagePauseMax)))
+}
+
+// slowHandshake counts slow handshakes at two nodes as a long outage, because then the nodes are overloaded.
+func (o *outage) slowHandshake(at route, now time.Duration) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.slowRoute.endpoint != nil && o.slowRoute != at && now-o.slowAt < outageMemory {
+		if !o.ongoing || now-o.lastFault > outageMemory {
+			o.began = now
+		}
+		o.ongoing, o.began, o.lastFault = true, min(o.began, now-2*shortOutageMax), now
+	}
+	o.slowRoute, o.slowAt = at, now
 }
 
 func (o *outage) isLong(now time.Duration) bool {

@@ -162,3 +162,13 @@ func TestConnectionThatClosesAfterARenewalIsReplacedAtOnce(t *testing.T) {
 		t.Error("the client waits for its next regular renewal")
 	}
 }
+
+func TestSlowHandshakesAtTwoNodesCountAsALongOutage(t *testing.T) {
+	var o outage
+	paused, other := route{endpoint: new(endpoint)}, route{endpoint: new(endpoint)}
+	o.slowHandshake(paused, time.Second)
+	o.slowHandshake(paused, 2*time.Second)
+	wantEqual(t, o.isLong(2*time.Second), false)
+	o.slowHandshake(other, 3*time.Second)
+	wantEqual(t, o.isLong(3*time.Second), true)
+}
