@@ -45,8 +45,12 @@ func main() {
 	if run == nil || *addresses == "" {
 		log.Fatal("give -addresses, and -kind with go, grpc or zookeeper")
 	}
+	gap := ttl / time.Duration(*count)
+	if *kind == "go" { // Each needs two connections, and all begin at the first node.
+		gap = max(gap, 15*time.Millisecond)
+	}
 	for number := range *count {
-		time.AfterFunc(ttl*time.Duration(number)/time.Duration(*count), func() { run(number) })
+		time.AfterFunc(gap*time.Duration(number), func() { run(number) })
 	}
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
 		fmt.Println(f.holders.Load(), f.stops.Load())

@@ -67,6 +67,12 @@ final class FleetCommand implements Callable<Integer> {
       description = "the module of Lockstep's Go client (default: that of this checkout)")
   private Path library = ClusterOptions.OWN_CHECKOUT.resolve("clients/go");
 
+  @Option(
+      names = "--favor-clients",
+      description =
+          "runs the nodes at nice 10, so that they do not starve the one process of all clients")
+  private boolean favorsClients;
+
   @Override
   public Integer call() throws IOException {
     Path folder = Files.createTempDirectory(options.data(), "fleet");
@@ -79,7 +85,12 @@ final class FleetCommand implements Callable<Integer> {
         var fleet =
             new FleetRun.Fleet(program, kind, clients, folder.resolve(LockstepCluster.USER));
         for (SecureCluster cluster : clustersFor(kind, lockstep, folder)) {
-          FleetRun.run(cluster, fleet, events, folder, options::print);
+          FleetRun.run(
+              favorsClients ? cluster.withLowPriority() : cluster,
+              fleet,
+              events,
+              folder,
+              options::print);
         }
       }
       return 0;

@@ -72,6 +72,15 @@ public record SecureCluster(Cluster cluster, List<Integer> ports, NodeProcesses.
         });
   }
 
+  public SecureCluster withLowPriority() {
+    return new SecureCluster(
+        cluster,
+        ports,
+        (node, data) ->
+            Stream.concat(Stream.of("nice", "-n", "10"), launcher.command(node, data).stream())
+                .toList());
+  }
+
   /** Each product has ten ports for clients, and three nodes use the first three. */
   private static List<Integer> freePorts(Cluster cluster) {
     return cluster.clientPorts().stream().map(port -> port + 5).toList();
