@@ -111,7 +111,8 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   @Override
   public void restore(ChunkSource chunks) throws IOException {
     // The new state can fill the quota, and requests and the collector need room too.
-    if (state.usedBytes() + state.limits().quotaBytes() > heap.bytesMax() / 3 * 2) {
+    long room = heap.bytesMax() / 3 * 2 - state.limits().quotaBytes();
+    if (state.usedBytes() > Math.max(room, heap.bytesMax() / 16)) {
       state = state.unloaded();
       publish();
     }
