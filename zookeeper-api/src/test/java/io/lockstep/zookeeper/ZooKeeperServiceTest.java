@@ -12,8 +12,10 @@ import ch.qos.logback.core.AppenderBase;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.TestCertificates;
 import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.GradualStop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.AuthMode;
@@ -34,6 +36,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
@@ -284,5 +287,31 @@ class ZooKeeperServiceTest {
         .writeBuffer(request.toByteArray(), "");
     DataInputStream in = new DataInputStream(session.getInputStream());
     return ByteBuffer.wrap(in.readNBytes(in.readInt())).getInt(Integer.BYTES + Long.BYTES);
+  }
+
+  @Test
+  void stoppingNodeEndsManyConnectionsInTurn() throws Exception {
+    List<Socket> clients = new ArrayList<>();
+    try (Trio trio = new Trio()) {
+      HttpTestNode node = trio.follower;
+      int port = serve(node, 0);
+      for (int i = 0; i < 200; i++) {
+        clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
+        assertTrue(opensSession(clients.getLast()));
+      }
+      long began = System.nanoTime();
+
+      var _ = node.http.handOverClients();
+
+      for (Socket client : clients) {
+        client.getInputStream().readAllBytes();
+      }
+      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+      assertTrue(millis >= GradualStop.millisFor(200) * 9 / 10, millis + " ms");
+    } finally {
+      for (Socket client : clients) {
+        client.close();
+      }
+    }
   }
 }
