@@ -139,7 +139,7 @@ public final class FaultMain {
       for (FaultKind kind : kinds) {
         kind.prepare(cluster);
       }
-      cluster.start();
+      FaultRun.start(cluster);
       for (int i = 1; i <= observers; i++) {
         cluster.observer("o" + i);
       }

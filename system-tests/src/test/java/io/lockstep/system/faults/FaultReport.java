@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
  * @param begun the number of requests sent
  * @param answered the number of requests answered, including those whose condition failed
  * @param unknown the number of mutations whose outcome the client never learned
+ * @param transactions the number of transactions on lists, which the other numbers omit
  * @param longestGap the longest time without any response since the first fault
  * @param perSecondBefore responses per second before the first fault
  * @param perSecondAfter responses per second after the last fault
@@ -25,6 +26,7 @@ record FaultReport(
     long begun,
     long answered,
     long unknown,
+    long transactions,
     Duration longestGap,
     long perSecondBefore,
     long perSecondAfter,
@@ -76,7 +78,7 @@ record FaultReport(
     return String.format(
         Locale.ROOT,
         "%-24s nodes %d, seed %d, strikes %d, operations %d, acknowledged %d, unknown %d,"
-            + " longest gap %d ms, %d/s before, %d/s after: %s",
+            + " transactions %d, longest gap %d ms, %d/s before, %d/s after: %s",
         kindText(),
         nodes,
         seed,
@@ -84,6 +86,7 @@ record FaultReport(
         begun,
         answered,
         unknown,
+        transactions,
         longestGap.toMillis(),
         perSecondBefore,
         perSecondAfter,

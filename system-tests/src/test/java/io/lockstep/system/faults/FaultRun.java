@@ -5,6 +5,7 @@ import io.lockstep.system.faults.FaultKind.Fault;
 import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Pause;
+import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,11 +50,20 @@ final class FaultRun {
     this.seed = seed;
   }
 
+  /** Prepares a cluster for the clients of a run, and starts it. */
+  static void start(FaultyCluster cluster) throws Exception {
+    cluster.prepareEach(TestNodeProcess::withPlainZooKeeper);
+    cluster.start();
+  }
+
   FaultReport run() throws Exception {
     String name = kinds.stream().map(FaultKind::label).collect(Collectors.joining("+"));
-    try (FaultClients clients = new FaultClients(cluster::asked, name + "-" + seed, seed)) {
+    try (FaultClients clients = new FaultClients(cluster::asked, name + "-" + seed, seed);
+        TransactionClients lists =
+            new TransactionClients(cluster::asked, name + "-" + seed, seed)) {
       History history = clients.history;
       long before = clients.awaitAnswered(ANSWERS_BEFORE_AND_AFTER);
+      lists.awaitCommits();
       long from = System.nanoTime();
       do {
         strikeOnce();
@@ -62,6 +72,8 @@ final class FaultRun {
       } while (System.nanoTime() - from < length.toNanos());
       long after = clients.awaitAnswered(ANSWERS_BEFORE_AND_AFTER);
       Duration gap = history.longestGap(from, System.nanoTime());
+      lists.awaitCommits();
+      long transactions = lists.check(history);
       clients.stop();
       return new FaultReport(
           kinds,
@@ -71,6 +83,7 @@ final class FaultRun {
           history.begunCount(),
           history.answeredCount(),
           history.unknownCount(),
+          transactions,
           gap,
           before,
           after,

@@ -24,7 +24,8 @@ class FaultSuiteIT {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    cluster = FaultyCluster.started(3, directory, SEED);
+    cluster = FaultyCluster.of(3, directory, SEED);
+    FaultRun.start(cluster);
     cluster.observer("o1");
   }
 
@@ -52,7 +53,7 @@ class FaultSuiteIT {
       throws Exception {
     try (FaultyCluster own = FaultyCluster.of(3, directory, SEED)) {
       kind.prepare(own);
-      own.start();
+      FaultRun.start(own);
       report(new FaultRun(own, List.of(kind), LENGTH, SEED).run());
     }
   }

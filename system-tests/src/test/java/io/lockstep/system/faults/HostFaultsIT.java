@@ -24,7 +24,7 @@ class HostFaultsIT {
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
     cluster = FaultyCluster.onHosts(3, directory, SEED);
-    cluster.start();
+    FaultRun.start(cluster);
   }
 
   @AfterAll

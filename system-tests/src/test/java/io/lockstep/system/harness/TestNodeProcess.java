@@ -35,6 +35,7 @@ public final class TestNodeProcess {
   private Launcher.@Nullable Version release;
   private String address = "127.0.0.1";
   private int zookeeperPort;
+  private String zookeeperOption = "--zookeeper";
   private boolean tls;
   private boolean turnsJudgedByTest;
   private boolean inheritsOptions = true;
@@ -165,7 +166,7 @@ public final class TestNodeProcess {
       command.addAll(List.of("--cluster", cluster));
     }
     if (zookeeperPort != 0) {
-      command.addAll(List.of("--zookeeper", listen + zookeeperPort));
+      command.addAll(List.of(zookeeperOption, listen + zookeeperPort));
     }
     command.addAll(extraArguments);
     ProcessBuilder builder = release == null ? Launcher.command(command) : release.command(command);
@@ -327,5 +328,10 @@ public final class TestNodeProcess {
 
   public String logText() throws IOException {
     return Files.exists(log) ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8) : "";
+  }
+
+  /** As {@link #withZooKeeper}, but that port has no TLS even if the node has. */
+  public void withPlainZooKeeper() {
+    withZooKeeper().zookeeperOption = "--zookeeper-plain";
   }
 }

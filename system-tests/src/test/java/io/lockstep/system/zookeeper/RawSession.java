@@ -10,15 +10,16 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.jute.BinaryInputArchive;
-import org.apache.jute.Record;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.ConnectRequest;
@@ -49,13 +50,22 @@ public final class RawSession implements AutoCloseable {
 
   private RawSession(int port, long id, byte[] password, long lastZxid, int timeoutMillis)
       throws IOException {
-    this.lastZxid = lastZxid;
-    socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    this(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+        ANSWER_MILLIS,
+        new ConnectRequest(0, lastZxid, timeoutMillis, id, password, false));
+  }
+
+  private RawSession(InetSocketAddress server, int answerMillis, ConnectRequest handshake)
+      throws IOException {
+    this.lastZxid = handshake.getLastZxidSeen();
+    socket = new Socket();
     try {
+      socket.connect(server, answerMillis);
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout(ANSWER_MILLIS);
+      socket.setSoTimeout(answerMillis);
       input = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-      Record handshake = new ConnectRequest(0, lastZxid, timeoutMillis, id, password, false);
+
       sendBytes(Request.frameOf(List.of(handshake)));
       granted.deserialize(new BinaryInputArchive(readFrame()), "");
     } catch (IOException e) {
@@ -68,6 +78,14 @@ public final class RawSession implements AutoCloseable {
     RawSession session = connect(port, 0, new byte[16], TIMEOUT_MILLIS);
     assertFalse(session.isExpired(), "the server has refused a new session");
     return session;
+  }
+
+  /** Opens a session whose calls fail after this time without a frame. */
+  public static RawSession open(InetSocketAddress server, Duration silence) throws IOException {
+    return new RawSession(
+        server,
+        (int) silence.toMillis(),
+        new ConnectRequest(0, 0, TIMEOUT_MILLIS, 0, new byte[16], false));
   }
 
   /** Continues the session {@code id}, or opens one if that is 0. */

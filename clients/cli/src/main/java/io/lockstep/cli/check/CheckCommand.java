@@ -51,6 +51,13 @@ public final class CheckCommand extends ClusterCommand {
       description = "The keys begin with this text and a random name (default lockstep-check/).")
   String prefix = "lockstep-check/";
 
+  @Option(
+      names = "--transactions",
+      description =
+          "Check that transactions and reads of ranges are strictly serializable, instead of"
+              + " checking single keys.")
+  boolean transactions;
+
   @Override
   @SuppressWarnings("try") // The resources only have to stay open.
   protected int run() throws InterruptedException {
@@ -67,7 +74,7 @@ public final class CheckCommand extends ClusterCommand {
     String lease = grantLease();
     AtomicBoolean stop = new AtomicBoolean();
     try (Signals signals = Signals.catching(() -> stop.set(true), "INT", "TERM", "HUP")) {
-      Workload workload = new Workload(api(), folder, lease, stop);
+      Workload workload = new Workload(api(), folder, lease, transactions, stop);
       output().note("checking for " + Durations.format(duration) + " with keys under " + folder);
       Report report;
       try (Progress progress = output().progress(workload::progress)) {

@@ -10,6 +10,8 @@ import io.lockstep.client.LockstepException;
 import io.lockstep.linearizability.VersionedModel.Call;
 import io.lockstep.linearizability.VersionedModel.Condition;
 import io.lockstep.linearizability.VersionedModel.Response;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends calls to one endpoint, with one attempt each. A failover would hide a node that is cut off
@@ -19,7 +21,7 @@ final class Endpoint implements AutoCloseable {
   final String url;
   final Statistics statistics = new Statistics();
   private final Lockstep client;
-  private final String lease;
+  final String lease;
 
   Endpoint(ClientSettings all, String url, String lease) {
     this.url = url;
@@ -53,6 +55,15 @@ final class Endpoint implements AutoCloseable {
     return call instanceof Call.Put
         ? new Response.Written(revision)
         : new Response.Deleted(revision);
+  }
+
+  /**
+   * See {@link HttpLists.Sender}. Throws a {@link LockstepException} unless the request succeeds.
+   */
+  Json send(String path, Map<String, Object> query, @Nullable Json body) {
+    ApiRequest request = body == null ? ApiRequest.get(path) : ApiRequest.post(path).body(body);
+    query.forEach(request::query);
+    return client.http().call(request.retry(ApiRequest.Retry.NEVER)).json();
   }
 
   private ApiRequest request(Call call) {

@@ -1,5 +1,8 @@
 package io.lockstep.cli.check;
 
+import io.lockstep.cli.common.Output;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import io.lockstep.linearizability.Linearizability;
 import io.lockstep.linearizability.Operation;
 import io.lockstep.linearizability.Verdict;
@@ -11,11 +14,27 @@ import java.util.Comparator;
 import java.util.List;
 
 /** All recorded calls for one key. Times are microseconds since the start of the check. */
-record KeyHistory(String key, List<Operation<Call, Response>> calls) {
+record KeyHistory(String key, List<Operation<Call, Response>> calls) implements CheckedHistory {
   /** Each step can keep about 100 bytes until the search ends. */
   private static final long STEPS_MAX = 500_000;
 
-  Verdict verdict() {
+  @Override
+  public ApiRequest deletion() {
+    return ApiRequest.delete(Endpoint.path(key));
+  }
+
+  @Override
+  public void printViolation(Output output) {
+    new ViolationReport(this).print(output);
+  }
+
+  @Override
+  public Json violationToJson() {
+    return new ViolationReport(this).toJson();
+  }
+
+  @Override
+  public Verdict verdict() {
     return Linearizability.check(new VersionedModel(), calls, STEPS_MAX);
   }
 

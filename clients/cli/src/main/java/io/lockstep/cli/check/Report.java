@@ -16,14 +16,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param end the duration of the run in microseconds
  * @param undecided the number of keys for which the search reached its limit
- * @param violation a history that is not linearizable
+ * @param violation a history that lacks the property
+ * @param property such as "linearizable"
  */
 record Report(
     long end,
     Statistics total,
     List<Endpoint> endpoints,
     long undecided,
-    @Nullable KeyHistory violation) {
+    @Nullable CheckedHistory violation,
+    String property) {
 
   int status() {
     if (violation != null) {
@@ -55,7 +57,7 @@ record Report(
   private void printText(Output output) {
     output.line(status() == ExitStatus.OK ? Color.GREEN : Color.RED, verdict());
     if (violation != null) {
-      new ViolationReport(violation).print(output);
+      violation.printViolation(output);
     }
     output.line("");
     output.line("Longest outage of writes: " + describe(total.writeOutages.longest(end)));
@@ -78,8 +80,8 @@ record Report(
   private String verdict() {
     String calls = (total.reads.count() + total.writes.count()) + " calls in " + seconds(end);
     return switch (status()) {
-      case ExitStatus.OK -> "The history of " + calls + " is linearizable.";
-      case ExitStatus.REFUSED -> "The history of " + calls + " is NOT linearizable.";
+      case ExitStatus.OK -> "The history of " + calls + " is " + property + ".";
+      case ExitStatus.REFUSED -> "The history of " + calls + " is NOT " + property + ".";
       case ExitStatus.UNREACHABLE ->
           "The check proves nothing, because no put or no read succeeded. Run 'lockstep status'.";
       default ->
@@ -121,8 +123,8 @@ record Report(
   private Json toJson() {
     String verdict =
         switch (status()) {
-          case ExitStatus.OK -> "linearizable";
-          case ExitStatus.REFUSED -> "not-linearizable";
+          case ExitStatus.OK -> property.replace(' ', '-');
+          case ExitStatus.REFUSED -> "not-" + property.replace(' ', '-');
           default -> "undecided";
         };
     Json list = Json.array();
@@ -131,7 +133,7 @@ record Report(
     }
     return addFields(Json.object().put("verdict", verdict).put("duration_ms", end / 1000), total)
         .put("endpoints", list)
-        .put("violation", violation == null ? null : new ViolationReport(violation).toJson());
+        .put("violation", violation == null ? null : violation.violationToJson());
   }
 
   private Json addFields(Json object, Statistics statistics) {

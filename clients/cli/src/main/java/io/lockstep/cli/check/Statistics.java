@@ -21,15 +21,23 @@ final class Statistics {
   final AtomicLong unknown = new AtomicLong();
 
   void answered(Operation<Call, Response> operation) {
-    long latency = operation.returnedAt() - operation.invokedAt();
-    if (operation.call() instanceof Call.Get) {
+    answered(
+        operation.call() instanceof Call.Get,
+        operation.response() instanceof Response.Written,
+        operation.invokedAt(),
+        operation.returnedAt());
+  }
+
+  void answered(boolean isRead, boolean hasPut, long invokedAt, long returnedAt) {
+    long latency = returnedAt - invokedAt;
+    if (isRead) {
       reads.add(latency);
-      readOutages.succeeded(operation.returnedAt());
+      readOutages.succeeded(returnedAt);
     } else {
       writes.add(latency);
       // A cluster whose quota or disk is full still deletes keys and refuses false conditions.
-      if (operation.response() instanceof Response.Written) {
-        writeOutages.succeeded(operation.returnedAt());
+      if (hasPut) {
+        writeOutages.succeeded(returnedAt);
       }
     }
   }

@@ -4,6 +4,7 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.HttpApi;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.linearizability.Operation;
@@ -33,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Workload {
   private static final int CLIENTS_OF_ENDPOINT = 3;
+
+  /** A write, and on average less than two requests for the read. */
+  private static final long REQUESTS_OF_LIST_STEP = 3;
+
   private static final long PAUSE_AFTER_FAILURE_MICROS = 20_000;
 
   /** These statuses mean wrong settings or permissions, and no fault of the cluster. */
@@ -41,16 +46,20 @@ final class Workload {
   private final HttpApi cluster;
   private final AtomicBoolean stop;
   private final KeyRotation keys;
+
+  /** Replaces the calls on single keys; null without {@code --transactions}. */
+  private final @Nullable ListWorkload lists;
+
   private final List<Endpoint> endpoints = new ArrayList<>();
   private final Statistics total = new Statistics();
-  private final BlockingQueue<KeyHistory> complete = new ArrayBlockingQueue<>(256);
+  private final BlockingQueue<CheckedHistory> complete = new ArrayBlockingQueue<>(256);
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
   private final long startNanos;
-  private @Nullable KeyHistory violation;
+  private @Nullable CheckedHistory violation;
   private long undecided;
 
   /** The run ends early when {@code stop} becomes true. */
-  Workload(HttpApi cluster, String folder, String lease, AtomicBoolean stop) {
+  Workload(HttpApi cluster, String folder, String lease, boolean transactions, AtomicBoolean stop) {
     this.cluster = cluster;
     this.stop = stop;
     this.keys = new KeyRotation(folder, new Random());
@@ -58,12 +67,13 @@ final class Workload {
       endpoints.add(new Endpoint(cluster.settings(), url, lease));
     }
     this.startNanos = System.nanoTime();
+    this.lists = transactions ? new ListWorkload(folder, this::now) : null;
   }
 
   /** Runs until the time is over or a history is illegal. */
   Report run(Duration duration, int rate) throws InterruptedException {
     int clients = endpoints.size() * CLIENTS_OF_ENDPOINT;
-    long interval = clients * 1_000_000L / rate;
+    long interval = (lists == null ? 1 : REQUESTS_OF_LIST_STEP) * clients * 1_000_000L / rate;
     ExecutorService threads = Executors.newFixedThreadPool(clients);
     long end;
     try {
@@ -88,8 +98,18 @@ final class Workload {
     if (failed != null) {
       throw failed;
     }
-    keys.remaining().forEach(this::check);
-    return new Report(end, total, endpoints, undecided, violation);
+    if (lists == null) {
+      keys.remaining().forEach(this::check);
+    } else {
+      check(lists.remaining());
+    }
+    return new Report(
+        end,
+        total,
+        endpoints,
+        undecided,
+        violation,
+        lists == null ? "linearizable" : "strictly serializable");
   }
 
   /** Describes the run so far. Any thread may call it. */
@@ -108,15 +128,14 @@ final class Workload {
 
   @SuppressWarnings("FutureReturnValueIgnored") // If the delete fails, the lease removes the key.
   private void checkNext() throws InterruptedException {
-    KeyHistory history = complete.poll(50, TimeUnit.MILLISECONDS);
+    CheckedHistory history = complete.poll(50, TimeUnit.MILLISECONDS);
     if (history != null) {
       check(history);
-      ApiRequest delete = ApiRequest.delete(Endpoint.path(history.key()));
-      cluster.callAsync(delete.retry(ApiRequest.Retry.REPEATABLE));
+      cluster.callAsync(history.deletion().retry(ApiRequest.Retry.REPEATABLE));
     }
   }
 
-  private void check(KeyHistory history) {
+  private void check(CheckedHistory history) {
     if (violation == null) {
       Verdict verdict = history.verdict();
       undecided += verdict instanceof Verdict.Undecided ? 1 : 0;
@@ -125,16 +144,19 @@ final class Workload {
   }
 
   private void runClient(Endpoint endpoint, long interval) {
+    Random random = new Random();
+    ListStore store =
+        new HttpLists(sender(endpoint, true), sender(endpoint, false), endpoint.lease, random);
     try {
       while (!stop.get()) {
         long next = now() + ThreadLocalRandom.current().nextLong(2 * interval + 1);
-        Call call = keys.begin();
-        Operation<Call, Response> operation = perform(endpoint, call);
-        KeyHistory history = keys.end(call, operation);
+        long failures = endpoint.statistics.failures();
+        CheckedHistory history =
+            lists == null ? useKey(endpoint) : lists.step(endpoint.url, store, random);
         if (history != null) {
           complete.put(history);
         }
-        boolean answered = operation != null && operation.isAnswered();
+        boolean answered = endpoint.statistics.failures() == failures;
         TimeUnit.MICROSECONDS.sleep(
             Math.max(next - now(), answered ? 0 : PAUSE_AFTER_FAILURE_MICROS));
       }
@@ -144,6 +166,26 @@ final class Workload {
       failure.compareAndSet(null, e);
       stop.set(true);
     }
+  }
+
+  private HttpLists.Sender sender(Endpoint endpoint, boolean isRead) {
+    return (path, query, body) -> {
+      long invoked = now();
+      try {
+        Json response = endpoint.send(path, query, body);
+        boolean hasPut = response.text("branch", "").equals("then");
+        total.answered(isRead, hasPut, invoked, now());
+        endpoint.statistics.answered(isRead, hasPut, invoked, now());
+        return new HttpLists.Reply(response, true);
+      } catch (LockstepException e) {
+        return new HttpLists.Reply(null, countFailure(endpoint, isRead, e));
+      }
+    };
+  }
+
+  private @Nullable CheckedHistory useKey(Endpoint endpoint) {
+    Call call = keys.begin();
+    return keys.end(call, perform(endpoint, call));
   }
 
   /** Returns null if the call failed and certainly changed nothing. */
@@ -156,19 +198,26 @@ final class Workload {
       endpoint.statistics.answered(operation);
       return operation;
     } catch (LockstepException e) {
-      if (e.code().equals("lease-expired")) {
-        throw CommandException.refused(
-            endpoint.url
-                + " no longer has the lease of the check, or never had it. Check that all"
-                + " endpoints belong to one cluster, and that nobody has revoked the lease");
-      } else if (LASTING.contains(e.status())) {
-        throw e;
-      }
-      boolean unknown = !(call instanceof Call.Get) && e.outcome() != Outcome.NOT_APPLIED;
-      total.failed(e.code(), unknown);
-      endpoint.statistics.failed(e.code(), unknown);
-      return unknown ? Operation.unknown(endpoint.url, call, invoked) : null;
+      return countFailure(endpoint, call instanceof Call.Get, e)
+          ? Operation.unknown(endpoint.url, call, invoked)
+          : null;
     }
+  }
+
+  /** Returns whether the request may have changed something. Throws if the check cannot go on. */
+  private boolean countFailure(Endpoint endpoint, boolean isRead, LockstepException e) {
+    if (e.code().equals("lease-expired")) {
+      throw CommandException.refused(
+          endpoint.url
+              + " no longer has the lease of the check, or never had it. Check that all"
+              + " endpoints belong to one cluster, and that nobody has revoked the lease");
+    } else if (LASTING.contains(e.status())) {
+      throw e;
+    }
+    boolean unknown = !isRead && e.outcome() != Outcome.NOT_APPLIED;
+    total.failed(e.code(), unknown);
+    endpoint.statistics.failed(e.code(), unknown);
+    return unknown;
   }
 
   /** Returns the microseconds since the start. */

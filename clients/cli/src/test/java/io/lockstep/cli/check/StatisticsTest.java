@@ -21,7 +21,7 @@ class StatisticsTest {
   }
 
   private int status(long undecided) {
-    return new Report(100, statistics, List.of(), undecided, null).status();
+    return new Report(100, statistics, List.of(), undecided, null, "linearizable").status();
   }
 
   @Test

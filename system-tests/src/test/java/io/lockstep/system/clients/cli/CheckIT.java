@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,9 +73,28 @@ class CheckIT {
                         : response);
         Job check = start(folder, endpoint + "," + proxy.url())) {
       Job.until("the proxy has got puts", () -> puts.get() >= 50 || !check.client().isAlive());
-      Json report = interrupt(check);
+      Json report = interrupt(check, "linearizable");
       assertTrue(report.number("unknown_outcomes") >= 10, report.toString());
       assertTrue(report.get("reads").number("count") > 0, report.toString());
+    }
+    assertNoKeys(endpoint);
+  }
+
+  @Test
+  void transactionsWithLostResponsesAreStrictlySerializable(@TempDir Path folder) throws Exception {
+    AtomicInteger posts = new AtomicInteger();
+    try (Proxy proxy =
+            new Proxy(
+                endpoint,
+                (request, response) ->
+                    request.method().equals("POST") && posts.incrementAndGet() % 5 == 0
+                        ? null
+                        : response);
+        Job check = start(folder, endpoint + "," + proxy.url(), "--transactions")) {
+      Job.until(
+          "the proxy has got transactions", () -> posts.get() >= 200 || !check.client().isAlive());
+      Json report = interrupt(check, "strictly-serializable");
+      assertTrue(report.number("unknown_outcomes") > 0, report.toString());
     }
     assertNoKeys(endpoint);
   }
@@ -107,7 +127,7 @@ class CheckIT {
         int leader = cluster.leader();
         cluster.kill(leader);
         awaitWrites(all);
-        Json killed = interrupt(check).list("endpoints").get(leader);
+        Json killed = interrupt(check, "linearizable").list("endpoints").get(leader);
         assertFalse(killed.get("errors").fields().isEmpty(), killed.toString());
       }
       assertNoKeys(all);
@@ -125,21 +145,22 @@ class CheckIT {
         .number("revision");
   }
 
-  private static Job start(Path folder, String endpoints) throws Exception {
+  private static Job start(Path folder, String endpoints, String... options) throws Exception {
     String program = Job.HOME.resolve("bin/lockstep-cli").toString();
     return new Job(
         folder,
         Map.of("LOCKSTEP_ENDPOINTS", endpoints, "LOCKSTEP_TIMEOUT", "1m"),
-        List.of(program, "check", "--duration=1h", "-o=json"));
+        Stream.concat(Stream.of(program, "check", "--duration=1h", "-o=json"), Stream.of(options))
+            .toList());
   }
 
   /** Sends Ctrl-C to a check that must pass, and returns its report. */
-  private static Json interrupt(Job check) throws Exception {
+  private static Json interrupt(Job check, String verdict) throws Exception {
     check.signal("INT");
     check.assertStatus(0);
     Json report =
         Json.parse(check.output().lines().filter(line -> line.startsWith("{")).findAny().get());
-    assertEquals("linearizable", report.text("verdict"));
+    assertEquals(verdict, report.text("verdict"));
     return report;
   }
 
