@@ -120,7 +120,7 @@ class EtcdLoginTest {
   void failuresOfOneUserDoNotLockOutAnother() throws Exception {
     setPassword();
     for (int i = 0; i < 210; i++) {
-      assertEquals(i < 10 ? 400 : 429, logIn("other", "guess").status());
+      assertEquals(i < 10 ? 400 : 429, logIn("other", "guess" + i).status());
     }
     write(logIn());
   }
