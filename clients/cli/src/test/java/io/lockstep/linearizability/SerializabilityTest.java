@@ -144,7 +144,12 @@ class SerializabilityTest {
           appends.add(key);
         }
       }
-      Outcome outcome = Outcome.values()[Math.max(0, random.nextInt(8) - 5)];
+      Outcome outcome =
+          switch (random.nextInt(8)) {
+            case 6 -> Outcome.REFUSED;
+            case 7 -> Outcome.UNKNOWN;
+            default -> Outcome.COMMITTED;
+          };
       ListTransaction next =
           new ListTransaction(
               "client", i, reads, appends, outcome, i - random.nextInt(3), i + random.nextInt(3));

@@ -167,8 +167,13 @@ public sealed class Bytes implements Comparable<Bytes> permits PagedBytes {
 
   @Override
   public final boolean equals(Object other) {
-    return this == other
-        || other instanceof Bytes b && length() == b.length() && commonLength(b, 0) == length();
+    return this == other || other instanceof Bytes b && hasSameBytes(b);
+  }
+
+  private boolean hasSameBytes(Bytes other) {
+    return array != null && other.array != null
+        ? Arrays.equals(array, other.array)
+        : length() == other.length() && commonLength(other, 0) == length();
   }
 
   @Override
