@@ -1,5 +1,7 @@
 package io.lockstep.system.upgrade;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.lockstep.kv.command.Level;
 import io.lockstep.system.harness.Launcher;
 import java.io.File;
@@ -10,6 +12,7 @@ import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
@@ -77,6 +82,27 @@ public enum Release implements Launcher.Version {
     try (InputStream in = open(name)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
+
+  /** Installs the clients of this release, with the other libraries of the present command line. */
+  public Path unpackClients(Path folder) throws IOException {
+    Path home = folder.resolve("release");
+    try (ZipInputStream zip = new ZipInputStream(open("clients.zip"))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = home.resolve(entry.getName());
+        Files.createDirectories(file.getParent());
+        Files.copy(zip, file);
+      }
+    }
+    assertTrue(home.resolve("bin/lockstep").toFile().setExecutable(true));
+    try (DirectoryStream<Path> jars =
+        Files.newDirectoryStream(
+            Path.of("../clients/cli/target/lib"), "{picocli,jackson,zookeeper}-*")) {
+      for (Path jar : jars) {
+        Files.copy(jar, home.resolve("lib/cli").resolve(jar.getFileName()));
+      }
+    }
+    return home;
   }
 
   private URL resource(String name) {

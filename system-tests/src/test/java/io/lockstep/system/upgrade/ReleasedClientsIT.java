@@ -30,8 +30,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -81,7 +79,7 @@ class ReleasedClientsIT {
   @ParameterizedTest
   @MethodSource("pairs")
   void compiledJavaProgramWorks(Release release, @Nullable Release client) throws Exception {
-    Path own = unpack(release).resolve("lib/cli");
+    Path own = release.unpackClients(folder).resolve("lib/cli");
     Path classes = compile(release, "Program", own);
     String classPath =
         classes + File.pathSeparator + (client == null ? LIBRARIES : own).resolve("*");
@@ -93,7 +91,7 @@ class ReleasedClientsIT {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void edgeCasesOfTheFourthReleaseWorkInJava(boolean released) throws Exception {
-    Path own = unpack(Release.FOURTH).resolve("lib/cli");
+    Path own = Release.FOURTH.unpackClients(folder).resolve("lib/cli");
     Path classes = compile(Release.FOURTH, "EdgeCases", own);
     String classPath = classes + File.pathSeparator + (released ? own : LIBRARIES).resolve("*");
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -104,7 +102,8 @@ class ReleasedClientsIT {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void backupWorksThroughAGatewayThatTheStartupFileNames(boolean released) throws Exception {
-    Path launcher = (released ? unpack(Release.FOURTH) : HOME).resolve("bin/lockstep");
+    Path launcher =
+        (released ? Release.FOURTH.unpackClients(folder) : HOME).resolve("bin/lockstep");
     HttpServer gateway =
         HttpServer.create(
             new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
@@ -118,7 +117,9 @@ class ReleasedClientsIT {
               folder.resolve("startup"),
               "export LOCKSTEP_AUTH_TOKEN=ci LOCKSTEP_ENDPOINTS=http://127.0.0.1:"
                   + gateway.getAddress().getPort());
-      String script = "BASH_ENV=$1 \"$0\" backup save saved --timeout=1m >&2 && echo done";
+      String script =
+          "unset LOCKSTEP_ENDPOINTS; "
+              + "BASH_ENV=$1 \"$0\" backup save saved --timeout=1m >&2 && echo done";
       String cache = released ? startup.resolve("cache").toString() : "";
 
       run(List.of("LOCKSTEP_CACHE=" + cache, "sh", "-c", script, "" + launcher, "" + startup));
@@ -163,7 +164,10 @@ class ReleasedClientsIT {
   }
 
   private void runPython(String code, @Nullable Release client) throws Exception {
-    Path source = client == null ? Python.CLIENT.resolve("src") : unpack(client).resolve("python");
+    Path source =
+        client == null
+            ? Python.CLIENT.resolve("src")
+            : client.unpackClients(folder).resolve("python");
     Path program = Files.writeString(folder.resolve("program.py"), code);
     run(Python.command(List.of("PYTHONPATH=" + source), program.toString()));
   }
@@ -171,7 +175,7 @@ class ReleasedClientsIT {
   @ParameterizedTest
   @MethodSource("pairs")
   void shellScriptWorks(Release release, @Nullable Release client) throws Exception {
-    Path bin = (client == null ? HOME : unpack(client)).resolve("bin");
+    Path bin = (client == null ? HOME : client.unpackClients(folder)).resolve("bin");
     Path script = Files.writeString(folder.resolve("program.bash"), release.read("program.bash"));
     // This folder cannot be created, so the release takes no time to make a class cache.
     String cache = client == null ? "" : script.resolve("cache").toString();
@@ -186,7 +190,8 @@ class ReleasedClientsIT {
   @ParameterizedTest
   @MethodSource("pairsForGoAndNode")
   void goProgramWorks(Release release, @Nullable Release client) throws Exception {
-    Path module = (client == null ? HOME.resolve("clients") : unpack(client)).resolve("go");
+    Path module =
+        (client == null ? HOME.resolve("clients") : client.unpackClients(folder)).resolve("go");
     Files.writeString(folder.resolve("program.go"), release.read("program.go"));
     // The script sets the import path, because the module has the name of its repository.
     String script =
@@ -207,7 +212,7 @@ class ReleasedClientsIT {
   void nodeProgramWorks(Release release, @Nullable Release client) throws Exception {
     Files.createSymbolicLink(
         Files.createDirectory(folder.resolve("node_modules")).resolve("lockstep-client"),
-        client == null ? NodeJs.CLIENT : unpack(client).resolve("node"));
+        client == null ? NodeJs.CLIENT : client.unpackClients(folder).resolve("node"));
     Path program = Files.writeString(folder.resolve("program.mjs"), release.read("program.mjs"));
     run(NodeJs.OLDEST.command(program.toString()));
   }
@@ -215,7 +220,8 @@ class ReleasedClientsIT {
   @Test
   void releasedWorkerTakesAndHandsOverShardsThatAreGivenBackAndDrained() throws Exception {
     try (WorkerGroup group = new WorkerGroup(endpoint, folder)) {
-      WorkerProcess released = group.startReleased("released", unpack(Release.FOURTH));
+      WorkerProcess released =
+          group.startReleased("released", Release.FOURTH.unpackClients(folder));
       group.awaitWork(Map.of("released", 8));
 
       group.makeFail("broken");
@@ -242,26 +248,6 @@ class ReleasedClientsIT {
     try (Program program = new Program(folder, Path.of("/usr/bin/env"), arguments)) {
       assertEquals("done\n", program.ok());
     }
-  }
-
-  /** Installs the clients of a release, with the other libraries of the present command line. */
-  private Path unpack(Release release) throws IOException {
-    Path home = folder.resolve("release");
-    try (ZipInputStream zip = new ZipInputStream(release.open("clients.zip"))) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path file = home.resolve(entry.getName());
-        Files.createDirectories(file.getParent());
-        Files.copy(zip, file);
-      }
-    }
-    assertTrue(home.resolve("bin/lockstep").toFile().setExecutable(true));
-    try (DirectoryStream<Path> jars =
-        Files.newDirectoryStream(LIBRARIES, "{picocli,jackson,zookeeper}-*")) {
-      for (Path jar : jars) {
-        Files.copy(jar, home.resolve("lib/cli").resolve(jar.getFileName()));
-      }
-    }
-    return home;
   }
 
   private static Path clientJar(Path libraries) throws IOException {
