@@ -8,7 +8,7 @@ export -n SHELLOPTS BASHOPTS BASH_XTRACEFD
 
 # Sets `lockstep_changes` to the arguments of env that restore the environment with which a process was
 # started. Bash and the launcher have changed some variables. The others stay out of the arguments,
-# which every user can read. Variables whose names begin with PREFIX keep their present state.
+# which every user can read. New variables whose names begin with PREFIX stay.
 compare_environments() { # compare_environments PID [PREFIX]
   export -n lockstep_changes
   lockstep_changes=()
@@ -16,7 +16,7 @@ compare_environments() { # compare_environments PID [PREFIX]
   local LC_ALL=C entry removals=(-u _ -u SHLVL) additions=()
   while IFS= read -r -d '' entry; do present[$entry]=1; done < <(env -0)
   while IFS= read -r -d '' entry; do
-    [[ $entry == ?*=* && $entry != "${2-=}"* ]] || continue
+    [[ $entry == ?*=* ]] || continue
     original[${entry%%=*}]=1
     # Bash changes _ and SHLVL again when it starts a program.
     [[ ${present[$entry]-} && $entry != _=* && $entry != SHLVL=* ]] || additions+=("$entry")

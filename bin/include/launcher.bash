@@ -3,7 +3,7 @@
 # Unless bash has the option -p, it obeys BASH_ENV, SHELLOPTS, BASHOPTS and exported functions before the
 # first line of a script. "#!/usr/bin/env bash" cannot pass that option. So if the caller has one of these
 # settings, the launcher starts again with -p, and with the environment that the caller gave it.
-# Only the LOCKSTEP_ variables from the file of BASH_ENV stay: CI systems pass settings in that file.
+# The file of BASH_ENV adds only the LOCKSTEP_ variables that the caller lacks: CI systems pass settings there.
 #
 # Until then, any command could be an alias or a function, and any option or trap could be set. The
 # launcher's first line makes the way to this file safe:
@@ -52,11 +52,23 @@ import_startup_variables() {
   done < <(BASH_ENV=$startup_file "$BASH" -c '/usr/bin/env -0 >&9' 9>&1 &> /dev/null < /dev/null)
 }
 
+restore_callers_variables() {
+  local LC_ALL=C entry names=' '
+  while IFS= read -r -d '' entry; do
+    [[ $entry =~ ^LOCKSTEP_[A-Za-z0-9_]*= ]] || continue
+    export "${entry?}"
+    [[ -z ${entry#*=} ]] || names+="${entry%%=*} "
+  done < /proc/self/environ
+  # A token from the file would outrank the caller's token file.
+  [[ $names != *' LOCKSTEP_AUTH_TOKEN_FILE '* || $names == *' LOCKSTEP_AUTH_TOKEN '* ]] || export -n LOCKSTEP_AUTH_TOKEN
+} 2> /dev/null
+
 if caller_has_bash_settings && ! was_started_with '-p --'; then
   if [[ $startup_file ]] && was_started_with -p; then import_startup_variables; fi
   shopt -u nocasematch localvar_inherit 2> /dev/null
   # A signal that the file of BASH_ENV ignores would stay ignored. Those that the caller ignores do stay so.
   for ((signal = 1; signal <= 64; signal++)); do trap - "$signal"; done 2> /dev/null
+  restore_callers_variables
   compare_environments self LOCKSTEP_ 2> /dev/null
   exec env "${lockstep_changes[@]}" "$BASH" -p -- "$0" "$@"
 fi

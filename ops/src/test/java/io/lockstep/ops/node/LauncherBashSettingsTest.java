@@ -81,7 +81,7 @@ class LauncherBashSettingsTest {
   /** The Debian packages give -p. */
   @ParameterizedTest
   @ValueSource(strings = {"+p", "-p"})
-  void variablesOfLockstepFromTheStartupFileCountAndStayOutOfArguments(String option)
+  void variablesOfLockstepFromTheStartupFileFillGapsAndStayOutOfArguments(String option)
       throws Exception {
     Path calls = directory.resolve("calls");
     checkout.fakeProgram(
@@ -95,10 +95,33 @@ class LauncherBashSettingsTest {
     Run run =
         checkout.start(
             List.of("bash", option, checkout.resolve("bin/lockstep").toString(), "version"),
-            Map.of("BASH_ENV", file.toString(), "LOCKSTEP_CERTS", "old"));
+            Map.of("BASH_ENV", file.toString(), "LOCKSTEP_CERTS", "own secret"));
 
-    assertTrue(run.output().contains("<secret,n w,>"), run.output());
+    assertTrue(run.output().contains("<secret,own secret,>"), run.output());
     assertFalse(Files.readString(calls).contains("secret"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "unset LOCKSTEP_ENDPOINTS",
+        "readonly LOCKSTEP_ENDPOINTS=production",
+        "export LOCKSTEP_ENDPOINTS=production LOCKSTEP_AUTH_TOKEN=production"
+      })
+  void callersVariablesWinOverTheStartupFile(String text) throws Exception {
+    checkout.fakeProgram("java", "#!/bin/sh\necho \"<$LOCKSTEP_ENDPOINTS$LOCKSTEP_AUTH_TOKEN>\"");
+    String file = Files.writeString(directory.resolve("startup"), text).toString();
+    Run run =
+        checkout.launch(
+            Map.of(
+                "BASH_ENV",
+                file,
+                "LOCKSTEP_ENDPOINTS",
+                "staging",
+                "LOCKSTEP_AUTH_TOKEN_FILE",
+                "own"),
+            "version");
+    assertTrue(run.output().contains("<staging>"), run.output());
   }
 
   /** This command runs two launchers, one after the other. */
