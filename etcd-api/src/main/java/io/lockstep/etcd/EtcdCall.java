@@ -410,7 +410,10 @@ public final class EtcdCall {
   private void send(Write<?> write) {
     coordinator()
         .submit(
-            identity().request(null, write.command()), deadlineNanos(), new Reply<>(this, write));
+            identity().request(null, write.command()),
+            deadlineNanos(),
+            !transport.hasRetryingClients() && !exchange.namesTimeout(),
+            new Reply<>(this, write));
   }
 
   /** Waits as etcd does, because its clients do not retry after "too many requests". */

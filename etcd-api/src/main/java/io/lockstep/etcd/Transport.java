@@ -55,4 +55,9 @@ public interface Transport {
   default boolean prefersWholeMessages() {
     return false;
   }
+
+  /** Whether its clients repeat a refused renewal at another node. */
+  default boolean hasRetryingClients() {
+    return true;
+  }
 }

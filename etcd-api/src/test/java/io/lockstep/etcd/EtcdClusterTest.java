@@ -1,5 +1,6 @@
 package io.lockstep.etcd;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -320,6 +321,28 @@ class EtcdClusterTest {
         assertEquals(503, login.status(), login.text());
       } finally {
         resume.run();
+      }
+    }
+  }
+
+  @Test
+  void renewalsWithoutATimeoutWaitForTheNextLeader() throws Exception {
+    try (Trio cut = new Trio()) {
+      RawHttpClient client = cut.follower.client();
+      String lease = client.post("/v1/leases", "{\"ttl\":\"10m\"}").json().get("id").asText();
+      assertEquals(200, client.post("/v3/lease/grant", "{\"ID\":7,\"TTL\":600}").status());
+      cut.network.disconnect(cut.follower.id);
+      Waiting.until("the leader is lost", cut.follower.coordinator::hasLostLeader);
+      try (RawHttpClient.Connection own = client.connect();
+          RawHttpClient.Connection gateway = client.connect()) {
+        own.send("POST", "/v1/leases/" + lease + ":renew", new byte[0]);
+        gateway.send("POST", "/v3/lease/keepalive", "{\"ID\":7}".getBytes(UTF_8));
+        Waiting.until(
+            "both wait", () -> cut.follower.coordinator.openRequests().outstanding() >= 2);
+        cut.network.reconnect(cut.follower.id);
+
+        assertEquals(200, own.answer(false).status());
+        assertTrue(gateway.answer(false).text().contains("\"TTL\":\"600\""));
       }
     }
   }

@@ -108,9 +108,17 @@ public final class Coordinator {
    * the deadline, its outcome is unknown.
    */
   public void submit(Request request, long deadlineNanos, SubmissionCallback callback) {
+    submit(request, deadlineNanos, false, callback);
+  }
+
+  /** With {@code awaitsElection}, a renewal waits for the next leader, as other commands do. */
+  public void submit(
+      Request request, long deadlineNanos, boolean awaitsElection, SubmissionCallback callback) {
     if (!mayServe()) {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.DIVERGED));
-    } else if (hasLostLeader() && shouldTryAnotherNode(request.command(), deadlineNanos)) {
+    } else if (!awaitsElection
+        && hasLostLeader()
+        && shouldTryAnotherNode(request.command(), deadlineNanos)) {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.NO_LEADER));
     } else {
       router.submit(

@@ -193,4 +193,9 @@ final class JsonTransport implements Transport {
         .end()
         .plain("\n");
   }
+
+  @Override
+  public boolean hasRetryingClients() {
+    return false;
+  }
 }

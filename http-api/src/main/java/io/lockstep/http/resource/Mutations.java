@@ -57,6 +57,7 @@ public final class Mutations {
                 coordinator.submit(
                     exchange.identity().request(key, command),
                     exchange.deadlineNanos(0),
+                    !exchange.namesTimeout(),
                     new Reply(exchange, conditionOf(command), rendering)));
   }
 

@@ -241,6 +241,11 @@ public final class Exchange {
     record.route(name);
   }
 
+  /** Whether the request has a timeout. A client without one may not retry at another node. */
+  public boolean namesTimeout() {
+    return header(HeaderNames.REQUEST_TIMEOUT) != null;
+  }
+
   /** The time at which the request times out, extended by {@code waitMillis}. */
   public long deadlineNanos(long waitMillis) {
     String text = single(HeaderNames.REQUEST_TIMEOUT);

@@ -68,7 +68,7 @@ class CutOffTicketsTest {
     trio.network.disconnect(trio.follower.id);
     Waiting.until("the leader is lost", trio.follower.coordinator::hasLostLeader);
     try (RawHttpClient.Connection holder = followerClient.connect()) {
-      holder.send("POST", "/v1/leases/" + lease + ":renew", new byte[0]);
+      holder.send("POST", "/v1/leases/" + lease + ":renew", new byte[0], "Request-Timeout: 5s");
       Response refused = holder.answer(false);
       assertEquals("no-leader", refused.json().get("code").asText());
       assertTrue(holder.closedByPeer());
