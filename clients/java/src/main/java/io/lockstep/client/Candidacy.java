@@ -38,8 +38,9 @@ public interface Candidacy extends AutoCloseable {
   }
 
   /**
-   * Ends the term or leaves the queue. It waits up to 15 s for that, unless the listener calls it
-   * or the thread is interrupted. The rest continues in the background.
+   * Ends the term or leaves the queue. It waits up to 15 s for that, unless the listener calls it,
+   * the thread is interrupted, or the leadership is lost or about to expire. The rest continues in
+   * the background.
    */
   @Override
   void close();

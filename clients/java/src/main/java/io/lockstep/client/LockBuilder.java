@@ -103,9 +103,9 @@ public interface LockBuilder {
    * false, the future may have a grant, which you must close.
    *
    * <p>Prefer {@link #runAsync}, which cannot leak the grant. Here, a function that has got the
-   * grant must close it. The client releases it only if each direct dependent from {@code
-   * thenAccept}, {@code thenApply}, {@code thenCompose}, {@code handle} or {@code whenComplete} has
-   * ended before its function ran, and nothing else waits.
+   * grant must close it. The client releases it only if each stage whose function would get it has
+   * ended first, and nothing else waits. {@code exceptionally}, {@code whenComplete} and {@code
+   * copy} pass the grant on, so the stages after them decide.
    */
   default CompletableFuture<Grant> acquireAsync(Duration wait) {
     throw Defaults.unsupported(this, "acquireAsync");

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Sends requests to a cluster, with retries and failover. A status of 300 or more, like every other
@@ -152,8 +153,12 @@ public final class Api implements AutoCloseable {
   /** Ends all calls, and gives their clean-ups a short time. */
   @Override
   public void close() {
+    close(() -> false);
+  }
+
+  void close(BooleanSupplier isUrgent) {
     stopCalls();
-    cleanups.close();
+    cleanups.close(isUrgent);
     try {
       log.flush();
     } catch (InterruptedException e) {

@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Candidacy;
 import io.lockstep.client.LockstepException;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Campaigns in a loop, and reports the beginning and end of each term. */
 final class CandidacyThread implements Candidacy {
-  private static final long CLOSE_MILLIS_MAX = 15_000;
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(15);
 
   private final Candidate candidate;
   private final Listener listener;
@@ -19,6 +20,7 @@ final class CandidacyThread implements Candidacy {
   private final ReentrantLock lock = new ReentrantLock();
 
   private volatile boolean closed;
+  private volatile @Nullable LeaseTimer leading;
   private Runnable closeAction = () -> {};
 
   private CandidacyThread(Candidate candidate, Listener listener) {
@@ -37,8 +39,10 @@ final class CandidacyThread implements Candidacy {
       for (HeldLeadership won = campaign(); won != null; won = campaign()) {
         try {
           won.leases.work.begin(won, thread);
+          leading = won.timer;
           lead(new HeldTerm(won, new CountDownLatch(1)));
         } finally {
+          leading = null;
           GuardedTask.release(won);
         }
       }
@@ -99,13 +103,13 @@ final class CandidacyThread implements Candidacy {
     } finally {
       lock.unlock();
     }
-    try {
-      if (!thread.equals(Thread.currentThread())) {
-        thread.join(CLOSE_MILLIS_MAX);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    new CloseWait(CLOSE_MAX, this::isEndangered)
+        .untilInterruptOr(() -> !thread.isAlive() || CloseWait.dependsOnCaller(thread));
+  }
+
+  private boolean isEndangered() {
+    LeaseTimer present = leading;
+    return present != null && present.isEndangered();
   }
 
   private record HeldTerm(HeldLeadership leadership, CountDownLatch ended) implements Term {

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -121,22 +122,11 @@ final class Cleanups {
   }
 
   /** Gives the open calls and clean-ups a short time to finish, and then stops the clean-ups. */
-  void close() {
-    boolean interrupted = false;
-    long end = System.nanoTime() + DELAY_MAX.toNanos();
-    while ((openCalls.get() > 0 || !tasks.isEmpty()) && end - System.nanoTime() > 0) {
-      try {
-        TimeUnit.MILLISECONDS.sleep(5);
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
+  void close(BooleanSupplier isUrgent) {
+    new CloseWait(DELAY_MAX, isUrgent).until(() -> openCalls.get() == 0 && tasks.isEmpty());
     closed = true;
     api.threads.cleanups.cancelAll();
     tasks.forEach(task -> giveUp(task, CLOSED));
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /** Returns false if the client takes no more tasks. */

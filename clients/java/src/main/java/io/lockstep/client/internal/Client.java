@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -174,12 +175,14 @@ public final class Client implements Lockstep {
 
   @Override
   public void close() {
-    long end = System.nanoTime() + (api.isClosed() ? 0 : api.settings().timeout().toNanos());
-    shards.close(end);
+    BooleanSupplier isUrgent = leases.urgency();
+    CloseWait wait =
+        new CloseWait(api.isClosed() ? Duration.ZERO : api.settings().timeout(), isUrgent);
+    shards.close(wait);
     watches.close();
     api.stopCalls();
     leases.close();
-    leases.work.await(end, api.log);
-    api.close();
+    leases.work.await(wait, api.log);
+    api.close(isUrgent);
   }
 }

@@ -44,6 +44,9 @@ final class ConnectionMonitor {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final AtomicBoolean running = new AtomicBoolean();
 
+  /** Behind a proxy that drops all headers, only the long response shows a node. */
+  private volatile boolean verbose;
+
   ConnectionMonitor(Api api) {
     this.api = api;
   }
@@ -85,9 +88,14 @@ final class ConnectionMonitor {
 
   private ConnectionState check() throws InterruptedException {
     try {
-      api.callInterruptibly(Request.get("/readyz").timeout(CHECK_TIMEOUT));
+      Request request = Request.get("/readyz").timeout(CHECK_TIMEOUT);
+      api.callInterruptibly(verbose ? request.query("verbose", true) : request);
       return ConnectionState.CONNECTED;
     } catch (LockstepException e) {
+      if (!verbose && e.code().equals("bad-response")) {
+        verbose = true;
+        return check();
+      }
       return ConnectionState.DISCONNECTED;
     }
   }

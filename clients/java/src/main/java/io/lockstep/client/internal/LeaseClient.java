@@ -8,7 +8,9 @@ import io.lockstep.client.Leases;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Grants leases, and starts and ends their renewal. */
@@ -81,6 +83,12 @@ public final class LeaseClient implements Leases {
     LeaseTimer timer = new LeaseTimer(subject, clock, expiry, log, api.threads);
     renewer.add(timer, lease, grant);
     return timer;
+  }
+
+  /** Returns the condition under which the closing of the client must wait no longer. */
+  BooleanSupplier urgency() {
+    List<LeaseTimer> timers = renewer.timersAtRisk();
+    return () -> work.isEndangered() || timers.stream().anyMatch(LeaseTimer::isNearDeadline);
   }
 
   long heldGrants() {

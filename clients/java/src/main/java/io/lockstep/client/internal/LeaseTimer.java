@@ -36,6 +36,7 @@ final class LeaseTimer {
   private State state = State.HELD;
   private long renewAt;
   private @Nullable Long holdEnd;
+  private @Nullable Long stopReminderAt;
   private volatile boolean overdue;
   private boolean renewing;
   private long askedAt;
@@ -71,6 +72,15 @@ final class LeaseTimer {
   Duration remaining() {
     return read(
         () -> Duration.ofNanos(isLive() ? Math.max(0, expiry.deadline() - clock.nanos()) : 0));
+  }
+
+  /** Whether the deadline is within an eighth of the ttl, unless the program has released it. */
+  boolean isNearDeadline() {
+    return state() != State.RELEASED && expiry.deadline() - clock.nanos() < expiry.ttl() / 8;
+  }
+
+  boolean isEndangered() {
+    return isNearDeadline() || state() == State.LOST;
   }
 
   void check() {
@@ -169,6 +179,14 @@ final class LeaseTimer {
     return readAt(
         now,
         () -> {
+          if (stopReminderAt != null && now - stopReminderAt >= 0 && isLive()) {
+            stopReminderAt = null;
+            log.warn(
+                subject
+                    + " is still held a ttl after the client was closed, because its work goes on."
+                    + " Closing causes doubt, but no loss: end the work at an interrupt or in onDoubt,"
+                    + " and not only in onLost.");
+          }
           Handle present = handle;
           if (present != null && present.object.refersTo(null) && isLive()) {
             handle = null;
@@ -252,7 +270,11 @@ final class LeaseTimer {
   /** Begins a doubt that no renewal ends, because the client is closed. */
   void stopWork() {
     stopping = true;
-    change(this::markInDoubt);
+    change(
+        () -> {
+          stopReminderAt = clock.nanos() + expiry.ttl();
+          markInDoubt();
+        });
   }
 
   void lose(String reason) {

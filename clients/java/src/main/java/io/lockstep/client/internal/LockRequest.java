@@ -65,7 +65,7 @@ record LockRequest(GrantClient grants, GrantRequest request) implements LockBuil
   @Override
   public CompletableFuture<Grant> acquireAsync(Duration wait) {
     GrantClient.checkWait(wait);
-    return new GrantFuture(grants.api.threads, () -> acquire(wait));
+    return GrantDelivery.start(grants.api.threads, () -> acquire(wait));
   }
 
   @Override

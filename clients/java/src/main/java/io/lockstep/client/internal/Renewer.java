@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Grant;
 import io.lockstep.client.Grant.Kind;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
@@ -95,6 +96,16 @@ final class Renewer {
   long heldGrants() {
     long now = clock.nanos();
     return entries.values().stream().filter(e -> e.grant != null && e.timer.tick(now)).count();
+  }
+
+  /**
+   * The leases of workers, and those in doubt. Work that {@link RunningWork} lacks may use them.
+   */
+  List<LeaseTimer> timersAtRisk() {
+    return entries.values().stream()
+        .filter(e -> e.isWorker() || (e.grant != null && e.timer.state() == Grant.State.IN_DOUBT))
+        .map(entry -> entry.timer)
+        .toList();
   }
 
   void close() {

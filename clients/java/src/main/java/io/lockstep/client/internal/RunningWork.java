@@ -29,10 +29,16 @@ final class RunningWork {
     return running.containsKey(timer);
   }
 
-  /** Waits until this {@link System#nanoTime} for the work of other threads. */
-  void await(long end, Log log) {
+  /** Whether some work goes on although its grant is lost or about to be. */
+  boolean isEndangered() {
+    return running.entrySet().stream()
+        .anyMatch(work -> work.getValue().ended.getCount() > 0 && work.getKey().isEndangered());
+  }
+
+  /** Waits for the work of other threads. */
+  void await(CloseWait wait, Log log) {
     for (Work work : running.values()) {
-      if (!work.thread.equals(Thread.currentThread()) && !Threads.await(work.ended, end)) {
+      if (!wait.until(() -> work.ended.getCount() == 0 || CloseWait.dependsOnCaller(work.thread))) {
         log.warn(
             work.subject
                 + " stays held until its work ends, although the client is closed."

@@ -54,7 +54,7 @@ record SemaphoreRequest(GrantClient grants, GrantRequest request) implements Sem
   @Override
   public CompletableFuture<Grant> acquireAsync(Duration wait) {
     GrantClient.checkWait(wait);
-    return new GrantFuture(grants.api.threads, () -> acquire(wait));
+    return GrantDelivery.start(grants.api.threads, () -> acquire(wait));
   }
 
   @Override

@@ -79,14 +79,14 @@ final class ShardClient {
   }
 
   /**
-   * Waits at most until this {@link System#nanoTime}, because a task may never end. Its worker then
-   * keeps its lease in the background.
+   * Waits only for a limited time, because a task may never end. Its worker then keeps its lease in
+   * the background.
    */
-  void close(long end) {
+  void close(CloseWait wait) {
     closing = true;
     loops.forEach(ShardLoop::close);
     // A task that closes the client would wait for itself.
     List<ShardLoop> others = loops.stream().filter(loop -> !loop.ownsCurrentThread()).toList();
-    others.forEach(loop -> Threads.await(loop.ended, end));
+    others.forEach(loop -> wait.until(() -> loop.ended.getCount() == 0));
   }
 }

@@ -3,8 +3,6 @@ package io.lockstep.client.internal;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The threads of a client. They are daemons, so they never keep a program running. Each job that a
@@ -49,22 +47,6 @@ final class Threads {
     Thread thread = new Thread(task, "lockstep-" + name);
     thread.setDaemon(true);
     return thread;
-  }
-
-  /** Returns whether the latch opens by this {@link System#nanoTime}. An interrupt stays set. */
-  static boolean await(CountDownLatch latch, long end) {
-    boolean interrupted = false;
-    while (latch.getCount() > 0 && end - System.nanoTime() > 0) {
-      try {
-        latch.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-    return latch.getCount() == 0;
   }
 
   /** Passes a failure to the handler of uncaught exceptions. The thread goes on. */

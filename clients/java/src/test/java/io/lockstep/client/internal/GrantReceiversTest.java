@@ -83,6 +83,56 @@ class GrantReceiversTest {
     assertEquals(List.of(), received);
   }
 
+  private CompletableFuture<?> chain(String stage, CompletableFuture<Grant> future) {
+    CompletableFuture<Integer> other = CompletableFuture.completedFuture(1);
+    return switch (stage) {
+      case "exceptionally" -> future.exceptionally(_ -> null).thenAccept(received::add);
+      case "whenComplete" -> future.whenComplete((_, _) -> {}).thenAccept(received::add);
+      case "copy" -> future.copy().orTimeout(1, TimeUnit.HOURS).copy().thenAccept(received::add);
+      case "thenCombine" -> future.thenCombine(other, (grant, _) -> received.add(grant));
+      default -> future.thenAcceptBoth(other, (grant, _) -> received.add(grant));
+    };
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"exceptionally", "whenComplete", "copy", "thenCombine", "thenAcceptBoth"})
+  void grantIsReleasedOnlyIfTheJobBehindAStageHasTimedOut(String stage) {
+    timeOut(chain(stage, acquireAsync()));
+    free.countDown();
+    node.awaitRequest(RELEASE);
+    assertEquals(List.of(), received);
+
+    chain(stage, acquireAsync()).join();
+    assertTrue(received.getFirst().isHeld());
+  }
+
+  @Test
+  void grantStaysForTheOriginalAfterACopyHasTimedOut() {
+    CompletableFuture<Grant> future = acquireAsync();
+    timeOut(future.copy());
+    free.countDown();
+    Waits.until(future::isDone);
+    assertTrue(future.join().isHeld());
+  }
+
+  @Test
+  void closeStopsWaitingForATaskShortlyBeforeItsDeadline() throws Exception {
+    node.script = seen -> seen.line().endsWith(":renew") ? Reply.DROP : Reply.granted("L");
+    Client patient =
+        new Client(node.settings().clock(now::get).timeout(Duration.ofHours(1)).build(Map.of()));
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    CompletableFuture<Boolean> run =
+        patient.lock("a").callAsync(Duration.ZERO, grant -> received.add(grant) && end.join());
+    Waits.until(() -> !received.isEmpty());
+    now.addAndGet(TimeUnit.SECONDS.toNanos(106));
+
+    patient.close();
+
+    assertEquals(Grant.State.IN_DOUBT, received.getFirst().state());
+    assertFalse(run.isDone());
+    end.complete(true);
+  }
+
   @Test
   void functionGetsTheGrantAfterALaterStageHasTimedOut() {
     timeOut(acquireAsync().thenAccept(received::add).thenApply(_ -> 1));
@@ -179,6 +229,7 @@ class GrantReceiversTest {
         assertThrows(GrantLostException.class, () -> client.lock("a").run(Duration.ZERO, work));
 
     assertNull(stop.getCause());
+    assertTrue(log.await("a ttl after the client was closed").contains("onDoubt"));
     assertTrue(stop.getMessage().contains("the client was closed"), stop::getMessage);
     assertEquals(RELEASE, node.lines().getLast());
   }
