@@ -210,3 +210,17 @@ class ForeignResponsesTest(LeasesTestCase):
         client._api.fail_over = time_out_and_go_on
         with client.watch("a", from_revision=7) as watch:
             self.assertEqual([7, 8], [next(watch).revision for _ in range(2)])
+
+
+class HiddenHeadersTest(LeasesTestCase):
+    def test_client_is_connected_behind_a_gateway_that_drops_all_headers(self):
+        gateway = ScriptedNode(self)
+        gateway.response_headers = {}
+
+        class NodesResponse(list):
+            def __getitem__(self, _):
+                return 200, send("GET", gateway.requests[-1].path)
+
+        gateway.responses, states = NodesResponse(), []
+        with self.connect(gateway.url).on_connection_change(states.append):
+            wait_until(lambda: lockstep.ConnectionState.CONNECTED in states)

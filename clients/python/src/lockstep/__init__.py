@@ -4,6 +4,8 @@ with lockstep.connect() as ls, ls.lock("backup", wait=30) as grant:
     ls.kv.put("jobs/last", "done", if_held=grant)
 
 The package lockstep.aio has the same client for asyncio.
+
+PYTEST_DONT_REWRITE: without this word, pytest warns if a program imports the package first.
 """
 
 from ._client import Client, connect

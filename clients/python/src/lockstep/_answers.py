@@ -68,8 +68,9 @@ def _read_own(connection: Connection, status: int, request: Request) -> Json | N
         return {} if media_type.startswith("application/x-ndjson") else None
     body = json_object(connection.read_body(_UNMARKED_BYTES_MAX))
     if request.path in ("/livez", "/readyz"):
-        # A proxy's own health check can have the same body.
-        return body if connection.header("Request-Id") else None
+        # A proxy's own health check can have the same short body.
+        has_checks = body and body.get("status") == "ok" and "checks" in body
+        return body if has_checks or connection.header("Request-Id") else None
     return body if body and _has_fields_of_route(body, f"{request.method} {request.path}") else None
 
 

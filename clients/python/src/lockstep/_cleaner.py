@@ -6,6 +6,7 @@ import random
 import threading
 import time
 import weakref
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 from ._api import Api
@@ -83,13 +84,13 @@ class Cleaner:
     def has_jobs(self) -> bool:
         return bool(self._jobs)
 
-    def close(self) -> None:
+    def close(self, is_urgent: Callable[[], bool]) -> None:
         """Gives the open clean-ups a little time. They make no attempt after that."""
         self._closed_at = min(self._closed_at, time.monotonic())
         # A signal handler may close the client while its own thread is in an acquire.
         own = {threading.get_ident()}
         while set(self.acquiring.copy().values()) - own or self._jobs:
-            if time.monotonic() >= self._closed_at + _WAIT_MAX:
+            if time.monotonic() >= self._closed_at + _WAIT_MAX or is_urgent():
                 for job in self._jobs.copy():
                     self._give_up(job, "The client was closed.")
                 return

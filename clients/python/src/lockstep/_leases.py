@@ -173,19 +173,28 @@ class Leases:
         stops, end = self._stops.get(), time.monotonic() + _STOP_WAIT
         for stop in stops.copy():
             stop()
-        while stops and not self.api.closed and time.monotonic() < end:
+        is_urgent = self._urgency()
+        while stops and not self.api.closed and time.monotonic() < end and not is_urgent():
             time.sleep(_TICK)
 
+    def _urgency(self) -> Callable[[], bool]:
+        """Closing must not outlast a grant: the program may rely on its exit to stop the work."""
+        timers = [entry.timer for entry in self._parts.get().renewer.entries()]
+        at_risk = [t for t in timers if (t.block_thread or t.was_doubted) and t.is_live()]
+        return lambda: any(timer.is_near_deadline() for timer in at_risk)
+
     def close(self) -> None:
-        parts = self._parts.get()
+        parts, is_urgent = self._parts.get(), self._urgency()
         parts.room.close()
         parts.renewer.close()
         parts.idle.close()
         # A signal handler may close the client while its own thread is in a block.
         own, end = threading.get_ident(), time.monotonic() + _STOP_WAIT
         blocks = parts.renewer.open_blocks
-        while any(timer.block_thread != own for timer in blocks()) and time.monotonic() < end:
+        while any(timer.block_thread != own for timer in blocks()):
+            if time.monotonic() >= end or is_urgent():
+                break
             time.sleep(_TICK)
         for timer in blocks():
             self.api.log.warning(_OUTLASTS_CLOSE, timer.subject)
-        parts.cleaner.close()
+        parts.cleaner.close(is_urgent)

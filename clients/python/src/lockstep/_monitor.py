@@ -30,6 +30,7 @@ class Subscription:
         self._api = api
         self._listener = listener
         self._closed = False
+        self._query: dict[str, object] = {}
         start_thread("connection", self._run)
 
     def close(self) -> None:
@@ -57,10 +58,16 @@ class Subscription:
         """A write that succeeds before or during the check proves the connection."""
         recently = self._api.clock() - _INTERVAL
         if self._api.written_at < recently:
-            request = Request("GET", "/readyz", timeout=_CHECK_TIMEOUT, cancelled=self._has_ended)
+            request = Request(
+                "GET", "/readyz", self._query, timeout=_CHECK_TIMEOUT, cancelled=self._has_ended
+            )
             try:
                 self._api.call(request)
-            except LockstepError:
+            except LockstepError as error:
+                if error.code == "bad-response" and not self._query:
+                    # Behind a proxy that drops all headers, only the long response shows a node.
+                    self._query = {"verbose": "true"}
+                    return self._check()
                 if self._api.written_at < recently:
                     return ConnectionState.DISCONNECTED
         return ConnectionState.CONNECTED

@@ -14,6 +14,11 @@ from ._process import Flag
 
 Callback = Callable[[], object]
 
+_STILL_HELD = (
+    "%s is still held a ttl after the client was closed, because its block goes on. Closing causes"
+    " doubt, but no loss: end the block at stop or in on_doubt, and not only in on_lost."
+)
+
 
 class GrantState(enum.Enum):
     """The state of a grant or lease."""
@@ -48,7 +53,7 @@ class LeaseTimer:
         self.doubts = 0
         self.twin: LeaseTimer | None = None
         self.block_thread: int | None = None
-        self.hold_end = math.inf
+        self.hold_end = self._remind_at = math.inf
         self._has_failed = self._is_closing = self._has_reached_limit = False
         self.clock = clock
         self.log = log
@@ -91,6 +96,9 @@ class LeaseTimer:
                 self._doubt()
                 message = "%s is in doubt, because no renewal has succeeded.%s"
                 self.log.warning(message, self.subject, self._renewal_failure)
+            if now >= self._remind_at and self._state is GrantState.IN_DOUBT:
+                self._remind_at = math.inf
+                self.log.warning(_STILL_HELD, self.subject)
             if self._cancel and self._cancel.is_set():
                 self.stop.set()
             return self._state
@@ -100,6 +108,11 @@ class LeaseTimer:
 
     def remaining(self) -> float:
         return max(0.0, self.expiry.deadline - self.clock()) if self.is_live() else 0.0
+
+    def is_near_deadline(self) -> bool:
+        """Returns whether at most an eighth of the TTL is left, and no release has begun."""
+        is_late = self.expiry.deadline - self.clock() < self.expiry.ttl / 8
+        return is_late and self._state is not GrantState.RELEASED
 
     def check(self) -> None:
         state = self.state()
@@ -206,6 +219,7 @@ class LeaseTimer:
             if self.block_thread is None:
                 self.lose("the client was closed.")
             else:
+                self._remind_at = self.clock() + self.expiry.ttl
                 self._doubt()
 
     def release(self) -> GrantState:

@@ -2,6 +2,8 @@
 
 async with lockstep.aio.connect() as ls, ls.lock("backup", wait=30) as grant:
     await ls.kv.put("jobs/last", "done", if_held=grant)
+
+PYTEST_DONT_REWRITE
 """
 
 from ._client import Client, connect

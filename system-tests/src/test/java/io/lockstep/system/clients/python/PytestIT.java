@@ -30,6 +30,22 @@ class PytestIT {
     pytest(Files.writeString(folder.resolve("test_other.py"), test));
   }
 
+  /** pytest rewrites the modules of each installed package that has a plugin. */
+  @Test
+  void programThatImportsTheClientCanRunPytestWithWarningsAsErrors() throws Exception {
+    Tools.require("pytest-3", "python3-pytest");
+    Path info = Files.createDirectory(folder.resolve("lockstep_client-1.dist-info"));
+    Files.writeString(info.resolve("METADATA"), "Name: lockstep-client\nVersion: 1\n");
+    Files.writeString(info.resolve("entry_points.txt"), "[pytest11]\nown = lockstep_pytest\n");
+    Files.writeString(info.resolve("RECORD"), "lockstep/__init__.py,,\nlockstep_pytest.py,,\n");
+    Files.writeString(folder.resolve("test_a.py"), "def test_a(): pass");
+    String code =
+        "import lockstep.aio, lockstep.testing, pytest; exit(pytest.main(['-W', 'error']))";
+    try (Program run = Python.start(Path.of("/usr/bin/python3"), folder, List.of(), "-c", code)) {
+      assertTrue(run.ok().contains("1 passed"), run.output());
+    }
+  }
+
   private void pytest(Path file) throws Exception {
     Tools.require("pytest-3", "python3-pytest");
     List<String> variables =
