@@ -36,6 +36,7 @@ type Client struct {
 	calls, upkeep, polls, newPolls slots
 	reconnect                      slots // has the one call that connects in a long outage
 
+	holding     atomic.Int32 // the calls that wait for, hold or release a grant
 	shortCalls  atomic.Int32 // those in progress that neither wait nor stream
 	abandoned   atomic.Int32 // the grants and leases whose end is still to be sent
 	watchesFrom atomic.Int64 // the earliest time at which a watch connects
@@ -122,6 +123,19 @@ func (c *Client) Close() {
 		registration.(*Registration).Close()
 	}
 	c.pool.discardAll()
+}
+
+// Shutdown closes the client, and waits until the functions under grants have
+// returned, and their grants and all waits have ended. It returns the error of ctx
+// if that ends first. Inside such a function, call [Client.Close] instead.
+func (c *Client) Shutdown(ctx context.Context) error {
+	c.Close()
+	for c.holding.Load() > 0 {
+		if !sleep(ctx, 5*time.Millisecond) {
+			return ctx.Err()
+		}
+	}
+	return nil
 }
 
 func (c *Client) now() time.Duration { return c.config.Now() }

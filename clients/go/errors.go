@@ -29,6 +29,10 @@ var (
 	ErrClosed      = errors.New("lockstep: the client is closed")
 )
 
+// ErrAfterWork matches the error of a call whose function has returned nil, but whose
+// grant was lost or could not be released. A retry would repeat the finished work.
+var ErrAfterWork = errors.New("lockstep: the function has succeeded before the failure")
+
 // An Error is the failure of a call, after all retries that were safe.
 type Error struct {
 	Code    string // of the HTTP API or of the client; it never changes its meaning
@@ -37,6 +41,8 @@ type Error struct {
 	Status  int             // of the response, or 0
 	Problem json.RawMessage // the body of the response, with fields such as "holder"
 	cause   error
+
+	afterWork bool
 }
 
 func (e *Error) Error() string { return "lockstep: " + e.Code + ": " + e.Message }
@@ -46,6 +52,9 @@ func (e *Error) Unwrap() error { return e.cause }
 
 // Is reports whether target stands for the family of the error's code.
 func (e *Error) Is(target error) bool {
+	if target == ErrAfterWork {
+		return e.afterWork
+	}
 	switch e.Code {
 	case "lock-held":
 		return target == ErrBusy

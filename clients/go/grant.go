@@ -25,12 +25,19 @@ func (g *Grant) Token() int64 { return g.token }
 func (g *Grant) Lease() string { return g.lease }
 
 // Check reads the clock, and returns an error that matches [ErrInDoubt] or
-// [ErrLost] unless the program can rely on the grant. It sends no request.
+// [ErrLost] unless the program can rely on the grant, and on the enclosing grants
+// of this client whose functions still run. It sends no request.
 func (g *Grant) Check() error {
 	if g.released.Load() {
 		return lostError(g.of.subject(), "its function has returned")
 	}
-	return g.keeper.check()
+	err := g.keeper.check()
+	for outer := g.outer; outer != nil && err == nil; outer = outer.outer {
+		if !outer.released.Load() {
+			err = outer.keeper.check()
+		}
+	}
+	return err
 }
 
 // Remaining returns the time for which the grant lasts without a further renewal.
@@ -58,13 +65,15 @@ func (g *Grant) guard() string {
 }
 
 func (g *Grant) release() error {
-	state := g.Check()
+	state := g.keeper.check()
 	g.released.Store(true)
 	g.keeper.stop()
 	a := g.of
 	if errors.Is(state, ErrLost) {
-		a.abandon(g.lease) // The cluster may count it as held for a little longer.
-		return state
+		a.abandon(g.lease)     // The cluster may count it as held for a little longer.
+		own := *details(state) // The state is also the cause of the function's context.
+		own.cause = state
+		return &own
 	}
 	release := &call{Request: a.release(g.lease), repeatable: true, isUpkeep: true, grantEnd: g.keeper.times().deadline}
 	_, err := a.client.send(context.Background(), release)

@@ -76,6 +76,8 @@ func (c *Client) hold(ctx context.Context, a *acquisition, work Work, options []
 	for _, apply := range options {
 		apply(a)
 	}
+	c.holding.Add(1)
+	defer c.holding.Add(-1)
 	ctx, cancel := c.whileOpen(ctx)
 	defer cancel()
 	granted, err := a.acquire(ctx)
@@ -91,8 +93,11 @@ func (c *Client) hold(ctx context.Context, a *acquisition, work Work, options []
 		if errors.Is(err, context.Canceled) && cause != nil && !errors.Is(err, cause) {
 			err = fmt.Errorf("%w: %w", err, cause)
 		}
+		if inner := details(err); inner.afterWork {
+			inner.afterWork = false // Only the work of a nested call is finished.
+		}
 		if failure := grant.release(); err == nil {
-			err = failure
+			err, details(failure).afterWork = failure, true
 		} else if errors.Is(failure, ErrLost) && !errors.Is(err, ErrLost) {
 			err = errors.Join(failure, err)
 		}

@@ -2,8 +2,12 @@ package lockstep
 
 import (
 	"context"
+	"errors"
+	"io"
 	"iter"
+	"net/http"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -134,4 +138,47 @@ func TestClusterEndsAWaitForTheCallersOwnLock(t *testing.T) {
 	wantError(t, c.WithLock(ctx, name, func(ctx context.Context, _ *Grant) error {
 		return c.WithLock(ctx, name, noWork, FailOnDeadlock(), MaxWait(time.Minute))
 	}), ErrDeadlock)
+}
+
+func TestInnerCheckFailsAfterTheLossOfTheOuterLock(t *testing.T) {
+	c, ctx, name := onNode(t)
+	wantError(t, c.WithLock(ctx, name, func(held context.Context, outer *Grant) error {
+		return c.WithLock(held, name+"/inner", func(_ context.Context, inner *Grant) error {
+			must(c.Do(ctx, Request{Method: "DELETE", Path: "/v1/locks/" + name + "?force=true&reason=test"}))
+			wantError(t, errorOf(c.Put(ctx, name, nil, IfHeld(outer))), ErrLost)
+			wantError(t, inner.Check(), ErrLost)
+			return nil
+		})
+	}), ErrLost)
+	wantError(t, c.WithLock(ctx, name+"/inner", noWork, MaxWait(0)), nil)
+}
+
+func TestOnlyAFailureAfterTheOwnWorkMatchesErrAfterWork(t *testing.T) {
+	c := onMock(t, func(w http.ResponseWriter, r *http.Request) {
+		if name, verb, _ := strings.Cut(r.URL.Path, ":"); name == "/v1/locks/"+verb {
+			http.Error(w, `{"code":"forbidden"}`, http.StatusForbidden)
+		} else {
+			io.WriteString(w, `{"lease":"l","ttl_ms":90000,"expires_in_ms":90000,"renew_after_ms":30000}`)
+		}
+	})
+	nested := func(ctx context.Context, _ *Grant) error { return c.WithLock(ctx, "release", noWork) }
+	for name, work := range map[string]Work{"acquire": noWork, "release": noWork, "outer": nested} {
+		err := c.WithLock(t.Context(), name, work)
+		wantEqual(t, details(err).Code, "forbidden")
+		wantEqual(t, errors.Is(err, ErrAfterWork), name == "release")
+	}
+}
+
+func TestShutdownReturnsAfterTheRelease(t *testing.T) {
+	c, ctx, name := onNode(t)
+	other, _, _ := onNode(t)
+	step := make(chan bool)
+	go c.WithLock(ctx, name, func(context.Context, *Grant) error { <-step; <-step; return nil })
+	step <- true
+	brief, cancel := context.WithTimeout(ctx, time.Millisecond)
+	defer cancel()
+	wantError(t, c.Shutdown(brief), context.DeadlineExceeded)
+	step <- true
+	wantError(t, c.Shutdown(ctx), nil)
+	wantError(t, other.WithLock(ctx, name, noWork, MaxWait(0)), nil)
 }

@@ -9,7 +9,17 @@ const client = new Lockstep();
 const stop = new AbortController();
 for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => stop.abort());
 
-await client.withLock("server", { ttlMs: 10_000, signal: stop.signal }, async (grant) => {
+try {
+  await client.withLock("server", { ttlMs: 10_000, signal: stop.signal }, serve);
+} catch (error) {
+  // A signal cancels the wait of a standby, or the work. Doubt and loss are failures.
+  if (error.code !== "cancelled" && error !== stop.signal.reason) {
+    console.error(error.message);
+    process.exitCode = 1;
+  }
+}
+
+async function serve(grant) {
   const server = createServer(async (request, response) => {
     try {
       grant.signal.throwIfAborted(); // An open connection can still bring a new request.
@@ -28,4 +38,5 @@ await client.withLock("server", { ttlMs: 10_000, signal: stop.signal }, async (g
   if (!grant.signal.aborted) await once(grant.signal, "abort"); // a signal, or doubt
   console.log("stopping");
   await once(server.close(), "close");
-});
+  grant.signal.throwIfAborted();
+}

@@ -138,7 +138,7 @@ export class Attempt {
     });
     return request.on("socket", (socket) => {
       if (message.background) socket.unref();
-      if (socket.connecting)
+      if (socket.connecting && connection.owns(socket))
         socket.once(connection.secure ? "secureConnect" : "connect", () => this.#send(request));
       else this.#send(request);
     });

@@ -2,11 +2,12 @@ import { isDeepStrictEqual } from "node:util";
 import { checkOptions, checkRange, checkTtl } from "./arguments.js";
 import { send } from "./call.js";
 import { escapeName, keyPath, readLeader, toBytes, type Item } from "./encoding.js";
-import { ignoring } from "./errors.js";
-import { hold } from "./hold.js";
+import { ignoring, throwIfStopped } from "./errors.js";
+import { enclosingGrants, hold } from "./hold.js";
 import { keysOf } from "./keys.js";
 import { KeptKey } from "./registration.js";
 import { readSettings } from "./settings.js";
+import { sleep } from "./signals.js";
 import { Stream } from "./stream.js";
 import { Target } from "./target.js";
 import { Transport } from "./transport.js";
@@ -152,5 +153,17 @@ export class Lockstep {
   async close(): Promise<void> {
     this.#transport.close();
     await Promise.all([...this.#registrations].map((registration) => registration.close()));
+  }
+
+  /**
+   * Closes the client, and waits until the functions under grants have settled, and their grants
+   * and all waits have ended. `signal` limits that wait.
+   */
+  async shutdown(options: api.CallOptions = {}): Promise<void> {
+    checkOptions(options, ["signal"]);
+    if (enclosingGrants(this.#transport).length > 0)
+      throw new TypeError("shutdown would wait for its own caller. Under a grant, call close.");
+    await sleep(Infinity, options, Promise.allSettled([this.close(), ...this.#transport.holds]));
+    throwIfStopped(options.signal, "unknown");
   }
 }

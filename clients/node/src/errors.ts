@@ -20,6 +20,8 @@ export class LockstepError extends Error {
   readonly problem: Readonly<Record<string, unknown>>;
   /** No node could serve the call in time, and it may succeed later. */
   readonly temporary: boolean;
+  /** The function under the grant has succeeded before the failure. A retry would repeat it. */
+  afterWork?: boolean;
 
   constructor(code: string, message: string, details: Details = {}) {
     super(message, details);

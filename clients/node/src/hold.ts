@@ -13,6 +13,8 @@ interface Held {
   transport: Transport;
   keeper: Keeper;
   guard: string;
+  /** Its function has not settled. */
+  isWorking: boolean;
 }
 
 const held = new WeakMap<Grant, Held>();
@@ -25,51 +27,79 @@ export function detailsOf(grant: Grant): Held {
   return details;
 }
 
+/** Returns the grants of a client whose functions enclose the present code, and still run. */
+export function enclosingGrants(transport: Transport): Grant[] {
+  return (enclosing.getStore() ?? []).filter(
+    (grant) => isWorking(grant) && detailsOf(grant).transport === transport,
+  );
+}
+
+function isWorking(grant: Grant): boolean {
+  return detailsOf(grant).isWorking;
+}
+
 /** Acquires a grant, runs the work to its end, and releases the grant. */
-export async function hold<T>(
+export function hold<T>(
+  transport: Transport,
+  target: Target,
+  options: GrantOptions,
+  work: Work<T>,
+): Promise<T> {
+  const call = acquireAndRun(transport, target, options, work);
+  transport.holds.add(call);
+  return call.finally(() => transport.holds.delete(call));
+}
+
+async function acquireAndRun<T>(
   transport: Transport,
   target: Target,
   options: GrantOptions,
   work: Work<T>,
 ): Promise<T> {
   if (typeof work !== "function") throw new TypeError("The work is missing. Give a function last.");
-  const outer = (enclosing.getStore() ?? []).filter((grant) => grant.remainingMs > 0);
-  const own = outer.filter((grant) => detailsOf(grant).transport === transport);
+  const outer = (enclosing.getStore() ?? []).filter(isWorking);
+  const own = enclosingGrants(transport);
   const scope = new Scope(options.signal, transport.closed);
   try {
     const acquisition = new Acquisition(
       transport,
       target,
       { ...options, signal: scope.signal },
-      own,
+      own.filter((grant) => grant.remainingMs > 0),
     );
     const lease = await acquisition.acquire();
     const keeper = new Keeper(transport, target.subject, lease, target.renewal(lease.id), true);
     onAbort(keeper.doubted, () => scope.abort(keeper.doubted.reason));
-    const grant = newGrant(keeper, scope.signal);
-    held.set(grant, { transport, keeper, guard: target.guard(lease) });
+    const grant = newGrant(keeper, scope.signal, own);
+    held.set(grant, { transport, keeper, guard: target.guard(lease), isWorking: true });
 
     const [result] = await Promise.allSettled([
       enclosing.run([...outer, grant], () => run(work, grant)),
     ]);
     keeper.trouble(); // The work may have blocked the event loop beyond the deadline.
     keeper.stop();
-    scope.abort(keeper.trouble()); // This stops tasks that the work has not awaited.
+    detailsOf(grant).isWorking = false;
+    // This stops tasks that the work has not awaited.
+    scope.abort(
+      new LockstepError("work-ended", `${target.subject} ends, because its work has ended.`),
+    );
     const failure = await release(acquisition, grant);
     if (result.status === "rejected") {
       const cause: unknown = result.reason;
+      // Only the work of a nested call can be finished.
+      if (cause instanceof LockstepError && cause.afterWork) cause.afterWork = false;
       throw failure && failure !== cause && hasCode(failure, "grant-lost")
         ? amend(failure, { cause })
         : cause;
     }
-    if (failure) throw failure;
+    if (failure) throw Object.assign(failure, { afterWork: true });
     return result.value;
   } finally {
     scope.end();
   }
 }
 
-function newGrant(keeper: Keeper, signal: AbortSignal): Grant {
+function newGrant(keeper: Keeper, signal: AbortSignal, outer: Grant[]): Grant {
   return {
     token: keeper.lease.token,
     lease: keeper.lease.id,
@@ -81,6 +111,7 @@ function newGrant(keeper: Keeper, signal: AbortSignal): Grant {
     check() {
       const trouble = keeper.trouble();
       if (trouble) throw trouble;
+      outer.findLast(isWorking)?.check();
     },
   };
 }
@@ -89,13 +120,27 @@ async function run<T>(work: Work<T>, grant: Grant): Promise<T> {
   try {
     grant.check(); // Other code may have blocked the event loop since the acquire.
     const result = await work(grant);
-    if (!isGeneratorObject(result)) return result;
+    refuseLazyWork(result);
+    return result;
   } catch (error) {
     // Node's own functions wrap the reason of a signal, which hides its code.
     const { name, cause } = Object(error) as Partial<Error>;
     throw name === "AbortError" && cause instanceof LockstepError ? cause : error;
   }
-  throw new TypeError("A generator would run after the release. Give an async function.");
+}
+
+function refuseLazyWork(result: unknown): void {
+  if (isGeneratorObject(result))
+    throw new TypeError("A generator would run after the release. Give an async function.");
+  const value = Object(result) as object;
+  const mark = (Symbol as { observable?: symbol }).observable ?? "@@observable";
+  // A subject or a store is observable too, but starts no work at a subscription.
+  if ((mark in value || "@@observable" in value) && !("next" in value || "getState" in value)) {
+    throw new TypeError(
+      "An observable would run after the release. Await its end, as in " +
+        "withLock(name, () => lastValueFrom(next.handle())).",
+    );
+  }
 }
 
 /** Returns the failure, because only a loss outranks an exception of the work. */

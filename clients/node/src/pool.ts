@@ -57,6 +57,11 @@ export class Connection {
     return request.on("socket", (socket) => this.#adopt(socket));
   }
 
+  /** Whether the socket is real. A tool such as nock connects its own only after the request. */
+  owns(socket: Socket): boolean {
+    return Object.values(this.#agent.sockets).some((sockets) => sockets?.includes(socket));
+  }
+
   close(): void {
     this.#agent.destroy();
   }

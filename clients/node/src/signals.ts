@@ -1,21 +1,27 @@
 const TIMER_MAX_MS = 2 ** 31 - 1;
 
 // Each signal gets one listener, because Node warns about more than ten.
-const actions = new WeakMap<AbortSignal, Set<() => void>>();
+const listeners = new WeakMap<AbortSignal, Listener>();
+
+class Listener extends Set<() => void> {
+  handleEvent(): void {
+    this.forEach((run) => run());
+  }
+}
 
 /** Runs the action when the signal aborts, or at once. The result cancels that. */
 export function onAbort(signal: AbortSignal | undefined, action: () => void): () => void {
   if (signal?.aborted) action();
   if (!signal || signal.aborted) return () => undefined;
-  const waiting = actions.get(signal) ?? new Set();
-  if (!actions.has(signal)) listen(signal, waiting);
-  waiting.add(action);
-  return () => waiting.delete(action);
-}
-
-function listen(signal: AbortSignal, waiting: Set<() => void>): void {
-  signal.addEventListener("abort", () => waiting.forEach((run) => run()), { once: true });
-  actions.set(signal, waiting);
+  const listener = listeners.get(signal) ?? new Listener();
+  listeners.set(signal, listener);
+  if (listener.size === 0) signal.addEventListener("abort", listener, { once: true });
+  listener.add(action);
+  return () => {
+    listener.delete(action);
+    // Node keeps a signal of `AbortSignal.any` or `timeout` in memory while it has a listener.
+    if (listener.size === 0) signal.removeEventListener("abort", listener);
+  };
 }
 
 /** Aborts with any of its parents. Unlike `AbortSignal.any`, it leaves nothing in them at `end`. */

@@ -28,6 +28,8 @@ export class Transport {
   readonly newPolls = new Slots(NEW_POLLS_MAX);
   /** The callers that wait for each path. */
   readonly lines = new Map<string, Slots>();
+  /** The calls that wait for, hold or release a grant. */
+  readonly holds = new Set<Promise<unknown>>();
   /** The idle sources of idempotency keys. The cluster stores only the last answer of each. */
   readonly sessions: { id: string; number: number }[] = [];
   readonly #open = new AbortController();

@@ -63,7 +63,10 @@ export interface Grant {
   readonly lost: AbortSignal;
   /** The time for which the grant lasts without a further renewal. */
   readonly remainingMs: number;
-  /** Throws `grant-in-doubt` or `grant-lost`. It reads the clock, so it needs no event loop. */
+  /**
+   * Throws `grant-in-doubt` or `grant-lost`, also for an enclosing grant of this client. It reads
+   * the clock, so it needs no event loop.
+   */
   readonly check: () => void;
 }
 

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { getEventListeners } from "node:events";
+import { getEventListeners, once } from "node:events";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import type { Grant } from "../src/index.js";
+import { defer, lastValueFrom, Subject } from "rxjs";
+import type { Grant, LockstepError } from "../src/index.js";
 import { connect, GRANTED, mock, mockEndpoint, noWork, onNode } from "./support.js";
 
 test("an exception passes unchanged, and releases the lock", onNode, async (t) => {
@@ -30,7 +31,7 @@ test("the guard of each kind holds only inside its function", onNode, async (t) 
     await client.withLeadership(name, work),
   ]) {
     assert.throws(grant.check, { code: "grant-lost" });
-    assert.ok(grant.signal.aborted);
+    assert.equal((grant.signal.reason as LockstepError).code, "work-ended");
     await assert.rejects(client.kv.delete(name, { ifHeld: grant }), { code: "stale-token" });
   }
 });
@@ -87,6 +88,7 @@ test("more callers than one line all get the lock alone, with one listener", onN
   assert.equal(getEventListeners(signal, "abort").length, 1);
   await Promise.all(calls);
   assert.equal(await count(), 48);
+  assert.equal(getEventListeners(signal, "abort").length, 0);
 });
 
 test("an observer sees each term", onNode, async (t) => {
@@ -138,9 +140,58 @@ test("a nested call with the outer signal stops with the outer grant", async (t)
   const holding = client.withLock("a", (outer) =>
     client.withLock("b", { signal: outer.signal }, async (inner) => {
       await assert.rejects(client.kv.put("k", "", { ifHeld: outer }));
+      assert.throws(inner.check, /"a" is lost/);
       reason = inner.signal.reason;
     }),
   );
   await assert.rejects(holding, { code: "grant-lost" });
   assert.match(String(reason), /"a" is lost/);
+});
+
+test("an observable is refused, and runs under the lock if the work awaits it", async (t) => {
+  const client = await mock(t, (_, response) => response.end(GRANTED));
+  const handler = (grant: Grant) => defer(() => [grant.remainingMs > 0]);
+  await assert.rejects(client.withLock("a", handler), /observable.*lastValueFrom/);
+  assert.equal(await client.withLock("a", (grant) => lastValueFrom(handler(grant))), true);
+  assert.ok((await client.withLock("a", () => new Subject())) instanceof Subject);
+});
+
+test("check passes in a task that has outlived the enclosing function", async (t) => {
+  const client = await mock(t, (_, response) => response.end(GRANTED));
+  const outer: Promise<Promise<string>[]> = client.withLock("a", () => [
+    client.withLock("b", (inner) => outer.then(inner.check).then(noWork)),
+  ]);
+  assert.deepEqual(await Promise.all(await outer), ["done"]);
+});
+
+test("only a failure after the own work has afterWork", async (t) => {
+  const client = await mock(t, ({ url = "" }, response) => {
+    if (/\/(\w+):\1$/.test(url)) response.writeHead(403).end('{"code":"forbidden"}');
+    else response.end(GRANTED);
+  });
+  const release = () => client.withLock("release", noWork);
+  await assert.rejects(client.withLock("acquire", noWork), { afterWork: undefined });
+  await assert.rejects(release, { afterWork: true });
+  await assert.rejects(client.withLock("outer", release), { afterWork: false });
+});
+
+test("shutdown waits for the work, the release and the end of a wait", onNode, async (t) => {
+  const [[client, name], [other]] = [connect(t), connect(t)];
+  let cleanedUp = false;
+  const work = async ({ signal }: Grant) => {
+    await assert.rejects(client.shutdown(), /call close/);
+    await once(signal, "abort");
+    cleanedUp = (await locks()).length === 1;
+  };
+  const locks = async () => {
+    const answer = await other.request("GET", `/v1/locks?prefix=${name}`);
+    return (answer.json() as { items: { waiters: number }[] }).items;
+  };
+  const calls = Promise.allSettled([client.withLock(name, work), client.withLock(name, work)]);
+  while ((await locks())[0]?.waiters !== 1);
+
+  await client.shutdown();
+
+  assert.deepEqual([cleanedUp, await locks()], [true, []]);
+  await calls;
 });

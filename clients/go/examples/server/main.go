@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -27,7 +28,8 @@ func main() {
 	err = client.WithLock(ctx, "server", func(ctx context.Context, grant *lockstep.Grant) error {
 		return serve(ctx, grant, store(client, grant))
 	}, lockstep.TTL(10*time.Second))
-	if err != nil {
+	// A signal cancels the wait of a standby, or the work. Doubt and loss are failures.
+	if errors.Is(err, lockstep.ErrInDoubt) || errors.Is(err, lockstep.ErrLost) || err != nil && !errors.Is(err, context.Canceled) {
 		log.Fatal(err)
 	}
 }
@@ -48,7 +50,7 @@ func serve(ctx context.Context, grant *lockstep.Grant, handler http.Handler) err
 	go func() { drained <- server.Shutdown(context.Background()) }()
 	select {
 	case err := <-drained:
-		return err
+		return errors.Join(err, ctx.Err())
 	case <-grant.Lost():
 		return grant.Check()
 	}

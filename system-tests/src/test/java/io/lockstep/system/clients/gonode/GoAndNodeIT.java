@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepFaults;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.Program;
 import io.lockstep.testing.Group;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the own tests and the examples of both clients, and installs them as a user would. */
 @ExtendWith(LockstepExtension.class)
@@ -93,6 +96,29 @@ class GoAndNodeIT {
   void nodeServerKeepsItsLockThroughAGracefulStop() throws Exception {
     stopGracefully(
         NodeJs.OLDEST.shell(folder), NodeJs.OLDEST.command(NodeJs.CLIENT + "/examples/server.mjs"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void serverFailsInDoubtAndItsStandbySucceedsAtSigterm(boolean go, LockstepNode node)
+      throws Exception {
+    List<String> command =
+        go
+            ? List.of(Go.NEWEST.build(folder, "./examples/server"))
+            : NodeJs.OLDEST.command(NodeJs.CLIENT + "/examples/server.mjs");
+    Shell shell = Go.NEWEST.shell(folder).with(variables);
+    try (LockstepFaults faults = node.faults();
+        Program server = shell.with("LOCKSTEP_ENDPOINTS=" + faults.endpoint()).start(command)) {
+      server.awaitOutput("listening");
+      try (Program standby = shell.start(command)) {
+        standby.awaitWhileAlive("waiter", () -> client.lock("server").status().queueLength() == 1);
+        standby.stop().ok();
+      }
+      faults.cutOff();
+      server.awaitOutput("stopping");
+      faults.reconnect();
+      server.failsWith("lock \"server\" is ");
+    }
   }
 
   /** With the suffix .git, Go asks only Git for the module, and Git may read only files. */
