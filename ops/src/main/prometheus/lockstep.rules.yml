@@ -167,6 +167,24 @@ groups:
           summary: '{{ $value }} grants in {{ $labels.job }} have outlived their longest hold'
           runbook: docs/how-to/respond-to-alerts.md#lockstepholderoverdue
 
+      - alert: LockstepJobFailing
+        expr: max by (namespace, job, kind, prefix) (lockstep_lock_problems{problem="failing"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} jobs in {{ $labels.job }} have failed in their last run'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepjobfailing
+
+      - alert: LockstepJobLate
+        expr: max by (namespace, job, kind, prefix) (lockstep_lock_problems{problem="late"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} jobs in {{ $labels.job }} have had no success for a whole period'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepjoblate
+
       - alert: LockstepHoldersExpiring
         expr: max by (namespace, job, kind, prefix) (lockstep_lock_problems{problem="expiring"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
         for: 5m

@@ -274,6 +274,38 @@ tests:
               summary: '2 grants in a have outlived their longest hold'
               runbook: docs/how-to/respond-to-alerts.md#lockstepholderoverdue
 
+  - name: LockstepJobFailing follows the leader's view
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_lock_problems{problem="failing", kind="lock", job="a", instance="n1"}', values: '2x30' }
+      - { series: 'lockstep_lock_problems{problem="failing", kind="lock", job="a", instance="n2"}', values: '9x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepJobFailing }
+      - eval_time: 6m
+        alertname: LockstepJobFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: lock }
+            exp_annotations:
+              summary: '2 jobs in a have failed in their last run'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepjobfailing
+
+  - name: LockstepJobLate follows the leader's view
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_lock_problems{problem="late", kind="lock", job="a", instance="n1"}', values: '2x30' }
+      - { series: 'lockstep_lock_problems{problem="late", kind="lock", job="a", instance="n2"}', values: '9x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepJobLate }
+      - eval_time: 6m
+        alertname: LockstepJobLate
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: lock }
+            exp_annotations:
+              summary: '2 jobs in a have had no success for a whole period'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepjoblate
+
   - name: LockstepHoldersExpiring follows the leader's view
     interval: 30s
     input_series:

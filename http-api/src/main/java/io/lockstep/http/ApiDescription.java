@@ -26,6 +26,7 @@ public final class ApiDescription {
           "leases",
           "locks",
           "lock-reports",
+          "jobs",
           "semaphores",
           "elections",
           "gates",

@@ -22,6 +22,7 @@ final class ConsoleFiles {
           "format.js",
           "health.js",
           "icon.svg",
+          "jobs.js",
           "key.js",
           "keys.js",
           "leases.js",

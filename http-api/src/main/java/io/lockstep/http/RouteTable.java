@@ -39,6 +39,7 @@ import io.lockstep.http.leases.LeasesResource;
 import io.lockstep.http.locks.FencesResource;
 import io.lockstep.http.locks.GrantSigner;
 import io.lockstep.http.locks.IdsResource;
+import io.lockstep.http.locks.JobsResource;
 import io.lockstep.http.locks.JwksResource;
 import io.lockstep.http.locks.KeyRing;
 import io.lockstep.http.locks.LatchesResource;
@@ -243,6 +244,7 @@ final class RouteTable {
 
   private void addPrimitives() {
     var latches = new LatchesResource(coordinator, mutations, reads);
+    var jobs = new JobsResource(coordinator, mutations, reads);
     var once = new OnceResource(coordinator, mutations, reads);
     var workerIds = new WorkerIdsResource(coordinator, mutations);
     var fences = new FencesResource(mutations, reads);
@@ -257,6 +259,9 @@ final class RouteTable {
     add("POST /v1/once/{name}:claim", JSON, once::claim);
     add("POST /v1/once/{name}:done", JSON, once::finish);
     add("DELETE /v1/once/{name}", JSON, once::remove);
+    add("GET /v1/jobs", JSON, jobs::list);
+    add("GET /v1/jobs/{name}", JSON, jobs::show);
+    add("DELETE /v1/jobs/{name}", JSON, jobs::forget);
     add("GET /v1/worker-ids", JSON, list(ObjectKind.WORKER, PrimitiveLists::pools));
     add("POST /v1/worker-ids/{pool}:lease", JSON, workerIds::lease);
     add("DELETE /v1/worker-ids/{pool}", JSON, workerIds::remove);

@@ -1,7 +1,9 @@
 package io.lockstep.service;
 
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Cycle;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.lock.DeadlockSearch;
@@ -11,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Searches the published state for deadlocks while any waiter has an intent. On the leader it also
- * breaks those in which a waiter has asked to fail. It runs on the service loop; other threads may
- * call {@link #published} and {@link #found}.
+ * breaks those in which a waiter has asked to fail, and marks the others for the history. It runs
+ * on the service loop; other threads may call {@link #published} and {@link #found}.
  */
 final class DeadlockMonitor {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -66,6 +68,10 @@ final class DeadlockMonitor {
     found = result;
     if (mayBreak && parts.raft().status().isLeader()) {
       result.breakable().forEach(this::submitBreak);
+      KvView view = parts.views().get();
+      if (view.level() >= Level.SEVENTH) {
+        result.lasting().stream().filter(view.contention()::lacks).forEach(this::submitBreak);
+      }
     }
     parts.service().executeAfter(PAUSE_NANOS + steps * PAUSE_NANOS_PER_STEP, this::begin);
   }

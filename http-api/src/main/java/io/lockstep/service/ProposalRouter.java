@@ -22,6 +22,7 @@ import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.ForgetJob;
 import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
@@ -184,7 +185,7 @@ final class ProposalRouter {
       case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _, DeleteGroup _ -> null;
       case GiveBackShards _, DrainWorkers _ -> null;
-      case BreakDeadlock _ -> null;
+      case BreakDeadlock _, ForgetJob _ -> null;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
       case RemoveSession _, RevertNodes _, ImportNodes _, EditNodes _, AddPart _ -> null;
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> null;

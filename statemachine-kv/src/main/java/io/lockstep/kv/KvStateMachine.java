@@ -5,10 +5,12 @@ import io.lockstep.kv.apply.EntryApplier.Step;
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.Input;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.ChunkSource;
 import io.lockstep.raft.spi.Heap;
 import io.lockstep.raft.spi.StateHash;
@@ -59,6 +61,10 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     Step step = applier.apply(state, entry);
     if (step.state().access().table() != state.access().table()) {
       accessIndex = entry.index();
+    }
+    EntryApplier.Busy busy = step.refused();
+    if (busy != null) {
+      listener.refused(entry.term(), busy.kind(), busy.name());
     }
     listener.applied(entry.term(), step.applied(), step.state().log(), state.revision());
     state = step.state();
@@ -138,5 +144,8 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   public interface Listener {
     /** The entry has created the revisions of {@code log} after {@code revisionBefore}. */
     void applied(long term, AppliedResult result, EventLog log, long revisionBefore);
+
+    /** The entry has asked for an object without a wait, and others hold it. */
+    default void refused(long term, ObjectKind kind, Bytes name) {}
   }
 }

@@ -23,11 +23,13 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.command.Transaction;
+import io.lockstep.kv.job.JobTable;
 import io.lockstep.kv.key.KeyListing;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.RangePage;
 import io.lockstep.kv.lease.LeaseListing;
 import io.lockstep.kv.lease.LeaseView;
+import io.lockstep.kv.lock.Contention;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantView;
 import io.lockstep.kv.lock.Lock;
@@ -336,6 +338,14 @@ public final class KvView {
   /** The claimed and finished periods of a name; {@link OncePeriods#EMPTY} for none. */
   public OncePeriods once(Bytes name) {
     return state.latchesAndPeriods().once(name);
+  }
+
+  public JobTable jobs() {
+    return state.jobs();
+  }
+
+  public Contention contention() {
+    return state.contention();
   }
 
   /** The schedules of backups, by name. */

@@ -99,6 +99,8 @@ class ContractRestoreTest {
         empty.backups(),
         empty.tree(),
         empty.intents(),
+        empty.jobs(),
+        empty.contention(),
         0);
   }
 

@@ -87,6 +87,7 @@ class ReleasedBytesTest {
             "EditNodes",
             "AddPart",
             "BreakDeadlock",
+            "ForgetJob",
             "ReportBackup",
             "RetireBackups",
             "RemoveWorker",

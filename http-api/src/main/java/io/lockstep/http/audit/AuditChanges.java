@@ -27,6 +27,7 @@ import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.ForgetJob;
 import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
@@ -124,7 +125,7 @@ public final class AuditChanges {
       case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ -> null;
       case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
       case JoinGroup _, ReleaseShards _, GiveBackShards _, DeleteGroup _ -> null;
-      case BreakDeadlock _ -> null;
+      case BreakDeadlock _, ForgetJob _ -> null;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
     };
   }

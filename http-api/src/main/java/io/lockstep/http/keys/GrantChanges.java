@@ -1,6 +1,7 @@
 package io.lockstep.http.keys;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.resource.RunHeaders;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
@@ -59,6 +60,9 @@ record GrantChanges(KvView view, ObjectKind kind, Predicate<Bytes> names)
               ? times.heldMillis()
               : view.knownMillis() - view.events().at(event.revision()).clusterTimeMillis();
       json.field("token", change.token()).field("held_ms", held);
+    }
+    if (times.result().isKnown()) {
+      RunHeaders.write(json, times.result());
     }
     if (event instanceof Event.OfLock lock && outcome == Outcome.FORCED) {
       json.field("reason", lock.reason());

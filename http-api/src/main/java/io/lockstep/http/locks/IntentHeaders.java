@@ -1,10 +1,9 @@
 package io.lockstep.http.locks;
 
+import static io.lockstep.http.resource.RunHeaders.bad;
+
 import io.lockstep.http.request.Digits;
 import io.lockstep.http.request.Durations;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
@@ -69,10 +68,5 @@ final class IntentHeaders {
   private static long maxHoldMillis(Exchange exchange) {
     String text = exchange.single(MAX_HOLD);
     return text == null ? 0 : Durations.millis(MAX_HOLD.toString(), text, 1, HOLD_MILLIS_MAX);
-  }
-
-  private static ProblemException bad(CharSequence header, String error) {
-    return new ProblemException(
-        Problem.of(ProblemCode.BAD_HEADER, header + " " + error).with("header", header.toString()));
   }
 }

@@ -28,7 +28,13 @@ public final class ListPage {
    *
    * @param after the last name that the previous page has scanned; null for the first page
    */
-  record Range(Bytes prefix, @Nullable Bytes after, int limit) {}
+  record Range(Bytes prefix, @Nullable Bytes after, int limit) {
+    Bytes from() {
+      return after == null || after.compareTo(prefix) < 0
+          ? prefix
+          : Bytes.wrap(Arrays.copyOf(after.toArray(), after.length() + 1));
+    }
+  }
 
   public final JsonWriter json;
   public final KvView view;
@@ -52,10 +58,7 @@ public final class ListPage {
 
   /** The least name that the page can contain. */
   public Bytes from() {
-    Bytes after = range.after();
-    return after == null || after.compareTo(range.prefix()) < 0
-        ? range.prefix()
-        : Bytes.wrap(Arrays.copyOf(after.toArray(), after.length() + 1));
+    return range.from();
   }
 
   /** Writes a page of a table whose keys are the names, without a filter. */

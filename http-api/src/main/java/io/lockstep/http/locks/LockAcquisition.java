@@ -8,6 +8,7 @@ import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.resource.AnswerTask;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.RequestKeys;
+import io.lockstep.http.resource.RunHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockAcquire;
@@ -134,7 +135,10 @@ final class LockAcquisition {
             : new Reply(exchange, options, deadline);
     LockWait lockWait =
         coordinator.acquire(
-            exchange.identity().request(key, command),
+            exchange
+                .identity()
+                .request(key, command)
+                .with(RunHeaders.read(exchange, coordinator.view())),
             command,
             durable
                 ? deadline - TimeUnit.MILLISECONDS.toNanos(options.request().waitMillis())

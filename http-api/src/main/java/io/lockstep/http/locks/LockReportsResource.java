@@ -53,14 +53,17 @@ public final class LockReportsResource {
 
   private Consumer<KvView> problemReport(Exchange exchange, int limit) {
     ReportScope scope = ReportScope.of(exchange.query(), null);
-    return view -> new ProblemReport(exchange, view, scope, limit).send(coordinator.deadlocks());
+    return view ->
+        new ProblemReport(exchange, view, scope, limit)
+            .send(coordinator.deadlocks(), coordinator.wallMillis());
   }
 
   private Consumer<KvView> spans(Exchange exchange, int limit, boolean isTimeline) {
     Query query = exchange.query();
     ReportScope scope = ReportScope.of(query, LockKind.LOCK);
     long now = coordinator.wallMillis();
-    long until = isTimeline ? TimeParameters.of(query, "until_time", now) : 0;
+    long until = TimeParameters.of(query, "until_time", now);
+    boolean byName = isTimeline && query.flag("by_name");
     long given = TimeParameters.of(query, "since_time", now);
     long since = given != 0 ? given : (until == 0 ? now : until) - PERIOD_MILLIS_DEFAULT;
     if (until != 0 && until <= since) {
@@ -70,8 +73,8 @@ public final class LockReportsResource {
       LockProblems.requireTimes(view.level());
       SpanScan.Report report =
           isTimeline
-              ? new Timeline(since, until == 0 ? SpanScan.nowMillis(view) : until, limit)
-              : new WaitRanking(since, limit);
+              ? new Timeline(since, until == 0 ? SpanScan.nowMillis(view) : until, limit, byName)
+              : new WaitRanking(since, until == 0 ? Long.MAX_VALUE : until, limit);
       new SpanScan(exchange, view, scope, since, report).run();
     };
   }

@@ -71,7 +71,8 @@ final class LockStatus {
         LockFields.write(json, listings, waiter);
       }
     }
-    json.endArray().field("revision", view.revision()).end();
+    json.endArray();
+    writeRefusals(json, view, name).field("revision", view.revision()).end();
     exchange.answer(200, view.revision(), json);
   }
 
@@ -109,7 +110,8 @@ final class LockStatus {
     for (LockView.WaiterView candidate : election.queue()) {
       LockFields.writeCandidate(json, listings, candidate);
     }
-    json.endArray().field("revision", view.revision()).end();
+    json.endArray();
+    writeRefusals(json, view, name).field("revision", view.revision()).end();
     exchange.answer(200, view.revision(), json);
   }
 
@@ -142,7 +144,13 @@ final class LockStatus {
         LockFields.writePermitsWaiter(json, listings, waiter);
       }
     }
-    json.endArray().field("revision", view.revision()).end();
+    json.endArray();
+    writeRefusals(json, view, name).field("revision", view.revision()).end();
     exchange.answer(200, view.revision(), json);
+  }
+
+  private static JsonWriter writeRefusals(JsonWriter json, KvView view, LockName name) {
+    long count = view.contention().refusalsOf(name);
+    return count == 0 ? json : json.field("refused", count);
   }
 }

@@ -10,13 +10,17 @@ import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.job.Job;
+import io.lockstep.kv.job.Run;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
@@ -56,8 +60,18 @@ public final class OnceResource {
         new Need.OnName(ObjectKind.ONCE, Verb.READ, name),
         (x, view) -> {
           JsonWriter json = x.json().begin().key("name", name).key("period", period);
+          writeOwner(json, view, name, period);
           x.answer(200, view.revision(), writeState(json, view.once(name), period).end());
         });
+  }
+
+  private static void writeOwner(JsonWriter json, KvView view, Bytes name, Bytes period) {
+    OncePeriods.Claimed claim = view.once(name).running().get(period);
+    Job job = view.jobs().get(new JobName(name, false));
+    Run run = claim == null || job == null ? null : job.runOf(claim.lease());
+    if (run != null && !run.owner().isEmpty()) {
+      json.field("owner", run.owner().utf8());
+    }
   }
 
   private static JsonWriter writeState(JsonWriter json, OncePeriods once, Bytes period) {

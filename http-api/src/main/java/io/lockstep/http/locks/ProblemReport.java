@@ -8,6 +8,9 @@ import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.RunResult;
+import io.lockstep.kv.job.Job;
+import io.lockstep.kv.job.Run;
 import io.lockstep.kv.lock.DeadlockSearch;
 import io.lockstep.kv.lock.HoldLimit;
 import io.lockstep.kv.lock.Lock;
@@ -23,8 +26,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists deadlocks, overdue grants and locks whose holders keep failing. It reads the state in
- * steps.
+ * Lists deadlocks, overdue grants, locks whose holders keep failing, and late or failing jobs. It
+ * reads the state in steps.
  */
 final class ProblemReport {
   private static final int STEP_ITEMS = 1_000;
@@ -47,13 +50,18 @@ final class ProblemReport {
     this.limit = limit;
   }
 
-  void send(DeadlockSearch.Found deadlocks) {
+  void send(DeadlockSearch.Found deadlocks, long wallMillis) {
+    Runnable jobs =
+        () ->
+            scan(
+                view.jobs().jobs().cursor()::nextValue,
+                job -> addIfUnwell(job, wallMillis),
+                () -> answer(deadlocks.isComplete()));
     deadlocks.lasting().stream().filter(view.waiters()::isIntact).forEach(this::addDeadlock);
     scan(
         view.waiters().intents().limits().cursor()::nextValue,
         this::addIfOverdue,
-        () ->
-            scan(scope.candidates(view), this::addIfFailing, () -> answer(deadlocks.isComplete())));
+        () -> scan(scope.candidates(view), this::addIfFailing, jobs));
   }
 
   private <T> void scan(Supplier<@Nullable T> source, Consumer<T> action, Runnable then) {
@@ -66,6 +74,36 @@ final class ProblemReport {
       action.accept(next);
     }
     exchange.later(() -> scan(source, action, then));
+  }
+
+  private void addIfUnwell(Job job, long now) {
+    Bytes name = job.name().text();
+    Run failure = job.failure();
+    if (failure != null) {
+      RunResult result = failure.result();
+      add(
+          LockProblem.FAILING,
+          job.name().kind(),
+          name,
+          () ->
+              "Failing: the last run of the job %s has the result %s%s"
+                  .formatted(
+                      name.utf8(),
+                      result.kind().text(),
+                      result.detail().isEmpty() ? "" : " (" + result.detail() + ")"));
+    }
+    if (job.isLate(now)) {
+      add(
+          LockProblem.LATE,
+          job.name().kind(),
+          name,
+          () ->
+              "Late: the job %s has had no success for %s, and its period is %s"
+                  .formatted(
+                      name.utf8(),
+                      text((now - job.goodMillis()) / 1_000 * 1_000),
+                      text(job.everyMillis())));
+    }
   }
 
   private void addDeadlock(Cycle cycle) {

@@ -160,7 +160,7 @@ final class SpanScan {
             new Span(
                 end.name(),
                 owner,
-                times.outcome(),
+                times.endsDeadlock() ? Outcome.DEADLOCK : times.outcome(),
                 times.waitedMillis(),
                 times.heldMillis(),
                 revisionMillis));

@@ -3,13 +3,14 @@ package io.lockstep.http.locks;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Times;
 import io.lockstep.kv.watch.LockTimes.Outcome;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Divides a period into cells, and marks those in which each owner has waited or held. Its size
- * does not depend on the number of grants.
+ * Divides a period into cells, and marks those in which each owner has waited or held, or in which
+ * each name was wanted or held. Its size does not depend on the number of grants.
  */
 final class Timeline implements SpanScan.Report {
   static final int CELLS = 600;
@@ -23,13 +24,15 @@ final class Timeline implements SpanScan.Report {
     long grants;
   }
 
-  private final SortedMap<String, Lane> lanes = new TreeMap<>();
+  private final SortedMap<Bytes, Lane> lanes = new TreeMap<>();
   private final Lane others = new Lane();
   private final long sinceMillis;
   private final long untilMillis;
   private final int lanesMax;
+  private final boolean byName;
 
-  Timeline(long sinceMillis, long untilMillis, int lanesMax) {
+  Timeline(long sinceMillis, long untilMillis, int lanesMax, boolean byName) {
+    this.byName = byName;
     this.sinceMillis = sinceMillis;
     this.untilMillis = Math.max(sinceMillis + 1, untilMillis);
     this.lanesMax = lanesMax;
@@ -41,10 +44,11 @@ final class Timeline implements SpanScan.Report {
     if (span.startMillis() > untilMillis || end < sinceMillis) {
       return;
     }
+    Bytes label = byName ? span.name() : Bytes.utf8(span.owner());
     Lane lane =
         lanes.size() < lanesMax
-            ? lanes.computeIfAbsent(span.owner(), _ -> new Lane())
-            : lanes.getOrDefault(span.owner(), others);
+            ? lanes.computeIfAbsent(label, _ -> new Lane())
+            : lanes.getOrDefault(label, others);
     if (span.waitedMillis() > 0) {
       mark(lane.waits, span.startMillis(), span.waitEndMillis());
     }
@@ -75,7 +79,13 @@ final class Timeline implements SpanScan.Report {
   public void write(JsonWriter json) {
     json.field("since_time", Times.text(sinceMillis)).field("until_time", Times.text(untilMillis));
     json.field("cells", CELLS).name("lanes").beginArray();
-    lanes.forEach((owner, lane) -> writeLane(json.begin().field("owner", owner), lane));
+    lanes.forEach(
+        (label, lane) ->
+            writeLane(
+                byName
+                    ? json.begin().key("name", label)
+                    : json.begin().field("owner", label.utf8()),
+                lane));
     if (!others.waits.isEmpty() || !others.holds.isEmpty()) {
       writeLane(json.begin(), others);
     }

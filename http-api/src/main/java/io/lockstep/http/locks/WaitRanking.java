@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Finds the names with the greatest total time of waits since a point in time. */
+/**
+ * Finds the names with the greatest total time of waits in a period. A standby waits for hours
+ * without any harm, so the waits that begin and end within the period decide first.
+ */
 final class WaitRanking implements SpanScan.Report {
   /** Of more names, the ranking forgets the cheaper half. */
   static final int NAMES_MAX = 4_096;
@@ -18,6 +21,7 @@ final class WaitRanking implements SpanScan.Report {
     long failed;
     long waiting;
     long millis;
+    long withinMillis;
     long longestMillis;
 
     Total(Bytes name) {
@@ -27,23 +31,27 @@ final class WaitRanking implements SpanScan.Report {
 
   private final Map<Bytes, Total> totals = new HashMap<>();
   private final long sinceMillis;
+  private final long untilMillis;
   private final int limit;
   private boolean isExact = true;
 
-  WaitRanking(long sinceMillis, int limit) {
+  WaitRanking(long sinceMillis, long untilMillis, int limit) {
+    this.untilMillis = untilMillis;
     this.sinceMillis = sinceMillis;
     this.limit = limit;
   }
 
   @Override
   public void add(SpanScan.Span span) {
-    long millis = span.waitEndMillis() - Math.max(span.startMillis(), sinceMillis);
+    long millis =
+        Math.min(span.waitEndMillis(), untilMillis) - Math.max(span.startMillis(), sinceMillis);
     if (millis <= 0) {
       return;
     }
     Total total = totals.computeIfAbsent(span.name(), Total::new);
     total.waits++;
     total.millis += millis;
+    total.withinMillis += span.outcome() != null && millis == span.waitedMillis() ? millis : 0;
     total.longestMillis = Math.max(total.longestMillis, span.waitedMillis());
     if (span.outcome() == null) {
       total.waiting++;
@@ -57,7 +65,10 @@ final class WaitRanking implements SpanScan.Report {
   }
 
   private Stream<Total> ranked() {
-    return totals.values().stream().sorted(Comparator.comparingLong(total -> -total.millis));
+    return totals.values().stream()
+        .sorted(
+            Comparator.<Total>comparingLong(total -> -total.withinMillis)
+                .thenComparingLong(total -> -total.millis));
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.RunInfo;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
@@ -49,13 +50,14 @@ public final class Mutations {
 
   private void submit(
       Exchange exchange, Command command, @Nullable RequestKey key, Rendering rendering) {
+    RunInfo run = RunHeaders.read(exchange, coordinator.view());
     exchange
         .access()
         .whenAllowed(
             new AccessCheck.ForCommand(command),
             () ->
                 coordinator.submit(
-                    exchange.identity().request(key, command),
+                    exchange.identity().request(key, command).with(run),
                     exchange.deadlineNanos(0),
                     !exchange.namesTimeout(),
                     new Reply(exchange, conditionOf(command), rendering)));

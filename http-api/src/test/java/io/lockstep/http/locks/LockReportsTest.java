@@ -150,7 +150,11 @@ class LockReportsTest {
         "Holding: :",
         "Holding: 00000000000000001:0",
         "On-Deadlock: yes",
-        "Max-Hold: 5"
+        "Max-Hold: 5",
+        "Job: 5",
+        "Owner: %",
+        "Waiting: no",
+        "Result: expired"
       })
   void wrongHeaderIsNamed(String header) throws IOException {
     Response response = http.post("/v1/locks/l:acquire", "{}", "Lockstep-" + header);
@@ -171,7 +175,8 @@ class LockReportsTest {
 
   @Test
   void reportsOfVeryManyGrantsStaySmallAndKeepTheOneThatMatters() throws IOException {
-    List<SpanScan.Report> reports = List.of(new Timeline(1, 1_000_001, 40), new WaitRanking(1, 1));
+    List<SpanScan.Report> reports =
+        List.of(new Timeline(1, 1_000_001, 40, false), new WaitRanking(1, Long.MAX_VALUE, 1));
     JsonWriter json = new JsonWriter(1_000).begin();
     for (SpanScan.Report report : reports) {
       for (int i = 0; i < 100_000; i++) {
@@ -192,5 +197,37 @@ class LockReportsTest {
     assertEquals("[[300,301]]", both.at("/lanes/40/expired").toString());
     assertEquals("l50000", both.at("/items/0/name").asText());
     assertFalse(both.get("exact").asBoolean());
+  }
+
+  @Test
+  void deadlockThatAClientEndsLeavesOneMark() throws IOException {
+    users.mode(AuthMode.OFF);
+    JsonNode a = acquire("a", "ann");
+    JsonNode first = acquire("a", "bob", holding(acquire("b", "bob")));
+    JsonNode second = acquire("b", "ann", holding(a));
+    Waiting.until("the marks", () -> node.coordinator.view().contention().deadlocked().size() == 2);
+
+    assertEquals(200, http.delete("/v1/locks/a?ticket=" + first.get("ticket").asText()).status());
+    assertEquals(200, http.delete("/v1/locks/b?ticket=" + second.get("ticket").asText()).status());
+
+    assertEquals(
+        List.of("deadlock"),
+        get("/v1/changes/?prefix&kind=lock").findValuesAsText("result_detail"));
+    JsonNode timeline = get("/v1/lock-reports/timeline?by_name");
+    assertEquals(List.of("a", "b"), timeline.findValuesAsText("name"));
+    assertEquals(
+        List.of(1, 0), timeline.findValues("deadlocks").stream().map(JsonNode::size).toList());
+  }
+
+  @Test
+  void standbyRanksBelowAShorterWaitThatHasEnded() throws IOException {
+    users.mode(AuthMode.OFF);
+    acquire("leader", "active");
+    acquire("leader", "standby");
+    acquire("hot", "holder");
+    assertEquals(423, http.post("/v1/locks/hot:acquire", "{\"wait\":\"20ms\"}").status());
+
+    assertEquals(List.of("hot", "leader"), get("/v1/lock-reports/top").findValuesAsText("name"));
+    assertEquals(0, get("/v1/lock-reports/top?until_time=1h").get("items").size());
   }
 }

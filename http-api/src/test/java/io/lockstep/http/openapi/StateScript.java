@@ -413,6 +413,13 @@ final class StateScript {
     request(200, "POST", "/v1/once/nightly:done", token);
     request(409, "POST", "/v1/once/nightly:claim", claim);
     request(409, "POST", "/v1/once/nightly:done", "{\"token\":7}");
+    for (String jobs : List.of("/v1/jobs", "/v1/jobs/nightly")) {
+      request(200, "GET", jobs, "");
+      request(504, "GET", jobs + "?min_revision=99999", "", SHORT_TIMEOUT);
+    }
+    request(200, "DELETE", "/v1/jobs/nightly", "");
+    request(404, "DELETE", "/v1/jobs/nightly", "");
+    request(404, "GET", "/v1/jobs/nightly", "");
     request(200, "DELETE", "/v1/once/nightly", "");
   }
 

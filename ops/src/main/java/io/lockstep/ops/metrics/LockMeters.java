@@ -23,12 +23,16 @@ import java.util.Objects;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Counts waits, grants and refused writes. A node counts only the entries that it has appended and
  * applies as the leader. So the sum over all nodes has no entry twice, also after a replay.
  */
 public final class LockMeters implements KvStateMachine.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(LockMeters.class);
+  private static final long LOG_PAUSE_NANOS = 1_000_000_000;
   private static final Duration[] TIMES =
       LongStream.of(
               1,
@@ -47,11 +51,13 @@ public final class LockMeters implements KvStateMachine.Listener {
           .mapToObj(Duration::ofMillis)
           .toArray(Duration[]::new);
 
-  private record Meters(Timer waits, Timer holds, Map<Outcome, Counter> ends) {}
+  private record Meters(Timer waits, Timer holds, Counter deadlocks, Map<Outcome, Counter> ends) {}
 
   private final LongPredicate leadsIn;
   private final LockSeries<Meters> meters;
   private final LockSeries<Counter> refusals;
+  private final LockSeries<Counter> attempts;
+  private long loggedAt = System.nanoTime() - LOG_PAUSE_NANOS;
 
   /** {@code leadsIn} tells whether this node is the leader of a term. */
   public LockMeters(NodeMetrics metrics, List<String> prefixes, LongPredicate leadsIn) {
@@ -62,6 +68,15 @@ public final class LockMeters implements KvStateMachine.Listener {
             Stream.of(LockKind.values()).map(ObjectKind::of).toList(),
             prefixes,
             tags -> meters(registry, tags));
+    attempts =
+        new LockSeries<>(
+            LockProblemMeters.KINDS,
+            prefixes,
+            tags ->
+                Counter.builder("lockstep.lock.attempts.refused")
+                    .description("Attempts without a wait that found the name held")
+                    .tags(tags)
+                    .register(registry));
     refusals =
         new LockSeries<>(
             Stream.of(GuardKind.values()).map(GuardKind::object).toList(),
@@ -85,6 +100,10 @@ public final class LockMeters implements KvStateMachine.Listener {
     return new Meters(
         timer("lockstep.lock.wait", "Time in the queue").tags(tags).register(registry),
         timer("lockstep.lock.hold", "Time from a grant to its end").tags(tags).register(registry),
+        Counter.builder("lockstep.lock.deadlocks.ended")
+            .description("Waits that ended in a deadlock")
+            .tags(tags)
+            .register(registry),
         ends);
   }
 
@@ -112,6 +131,13 @@ public final class LockMeters implements KvStateMachine.Listener {
     }
   }
 
+  @Override
+  public void refused(long term, ObjectKind kind, Bytes name) {
+    if (leadsIn.test(term)) {
+      attempts.of(kind, name).increment();
+    }
+  }
+
   private void count(Event.OfGrant change) {
     LockTimes times = change.times();
     if (times == null) {
@@ -119,10 +145,26 @@ public final class LockMeters implements KvStateMachine.Listener {
     }
     Meters series = meters.of(ObjectKind.of(change.kind()), change.name());
     Objects.requireNonNull(series.ends().get(times.outcome())).increment();
+    if (times.endsDeadlock()) {
+      series.deadlocks().increment();
+      logDeadlock(change, times);
+    }
     if (times.outcome().endsGrant()) {
       series.holds().record(Duration.ofMillis(times.heldMillis()));
     } else {
       series.waits().record(Duration.ofMillis(times.waitedMillis()));
+    }
+  }
+
+  /** Logs at most one line a second, because clients decide how many deadlocks there are. */
+  private void logDeadlock(Event.OfGrant change, LockTimes times) {
+    if (System.nanoTime() - loggedAt >= LOG_PAUSE_NANOS) {
+      loggedAt = System.nanoTime();
+      String wait = "of '" + times.waiter() + "' for '" + change.name().utf8() + "'";
+      LOG.warn(
+          "the wait {} ended in a deadlock after {} ms: take locks in one order everywhere",
+          wait.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?"),
+          times.waitedMillis());
     }
   }
 }

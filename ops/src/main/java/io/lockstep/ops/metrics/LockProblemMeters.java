@@ -5,6 +5,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.job.Job;
 import io.lockstep.kv.lock.DeadlockSearch;
 import io.lockstep.kv.lock.HoldLimit;
 import io.lockstep.kv.lock.Lock;
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
  * own thread.
  */
 public final class LockProblemMeters {
-  private static final List<ObjectKind> KINDS =
+  static final List<ObjectKind> KINDS =
       List.of(ObjectKind.LOCK, ObjectKind.ELECTION, ObjectKind.SEMAPHORE, ObjectKind.ONCE);
   private static final int NAMED_CYCLES_MAX = 5;
   private static final int CYCLE_CHARS_MAX = 500;
@@ -63,7 +64,7 @@ public final class LockProblemMeters {
     for (LockProblem problem : LockProblem.values()) {
       Tags all = tags.and("problem", problem.text());
       Gauge.builder("lockstep.lock.problems", () -> values.getOrDefault(all, 0L))
-          .description("Deadlocks, overdue grants, and names whose holders keep failing")
+          .description("Deadlocks, overdue grants, failing holders, and late or failing jobs")
           .tags(all)
           .register(registry);
     }
@@ -92,6 +93,16 @@ public final class LockProblemMeters {
             tagsOf(lock.name()),
             view.listings().longestWaitMillis(lock) + now - view.clusterTimeMillis(),
             Math::max);
+      }
+    }
+    MapCursor<?, Job> jobs = view.jobs().jobs().cursor();
+    for (Job job = jobs.nextValue(); job != null; job = jobs.nextValue()) {
+      Tags tags = series.of(job.name().kind(), job.name().text());
+      if (job.isLate(System.currentTimeMillis())) {
+        count(found, tags, LockProblem.LATE);
+      }
+      if (job.failure() != null) {
+        count(found, tags, LockProblem.FAILING);
       }
     }
     values = found;

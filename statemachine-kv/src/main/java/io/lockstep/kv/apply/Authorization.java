@@ -24,6 +24,7 @@ import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.ForgetJob;
 import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
@@ -155,7 +156,7 @@ public final class Authorization {
           missingNeed(command);
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _ -> missingNeed(command);
       case GiveBackShards _, DrainWorkers _ -> missingNeed(command);
-      case BreakDeadlock _ -> missingNeed(command);
+      case BreakDeadlock _, ForgetJob _ -> missingNeed(command);
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ ->
           missingNeed(command);
       case RemoveSession _, RevertNodes _, ImportNodes _, EditNodes _, AddPart _ ->

@@ -22,6 +22,7 @@ import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.ForgetJob;
 import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
@@ -143,7 +144,7 @@ sealed interface Charge {
       case LockRelease _, ReleaseAfter _, RenewWithTtl _ -> FREE;
       case CancelWait _, ConfirmWaiter _, LockForce _, Transfer _ -> FREE;
       case RemoveWorker _ -> FREE;
-      case BreakDeadlock _ -> FREE;
+      case BreakDeadlock _, ForgetJob _ -> FREE;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> FREE;
       case OpenSession _, RevertNodes _, ImportNodes _ -> EVENTS;
       case EditNodes edit -> edit.write().onlyRemoves() ? FREE : EVENTS;

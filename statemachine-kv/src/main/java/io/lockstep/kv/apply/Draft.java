@@ -9,14 +9,17 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LostGrants;
+import io.lockstep.kv.command.RunInfo;
 import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.job.JobTable;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.HolderSearch;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lease.LeaseTable;
 import io.lockstep.kv.lease.LeaseTable.EndingLease;
+import io.lockstep.kv.lock.Contention;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.lock.Lock;
@@ -76,6 +79,12 @@ final class Draft {
   /** The user whose request is executed; empty while the cluster itself changes the state. */
   String author = "";
 
+  /** The statements of that request about its work. */
+  RunInfo run = RunInfo.NONE;
+
+  /** The object that has refused that request, because others hold it. */
+  EntryApplier.@Nullable Busy refused;
+
   /** The {@link Level} whose rules apply to this entry. */
   int level;
 
@@ -94,6 +103,8 @@ final class Draft {
   OrderedMap<String, BackupSchedule> backups;
   Tree tree;
   IntentTable intents;
+  JobTable jobs;
+  Contention contention;
 
   /** How long after its deadline the last expired lease was ended. */
   long expiryLagMillis;
@@ -153,6 +164,8 @@ final class Draft {
     backups = state.backups();
     tree = state.tree();
     intents = state.intents();
+    jobs = state.jobs();
+    contention = state.contention();
     expiryLagMillis = state.expiryLagMillis();
     log = state.log();
     stamp = log.latest().stamp();
@@ -197,6 +210,8 @@ final class Draft {
         backups,
         tree,
         intents,
+        jobs,
+        contention,
         expiryLagMillis);
   }
 

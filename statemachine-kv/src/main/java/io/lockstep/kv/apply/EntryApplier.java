@@ -47,23 +47,29 @@ import io.lockstep.kv.command.Level.UnknownLevel;
 import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Done;
 import io.lockstep.kv.command.Result.LimitsSet;
+import io.lockstep.kv.command.RunInfo;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies entries: computes the next state and the result from a state and an entry. */
 public final class EntryApplier {
   /** The state after an entry, the entry's result, and its work as {@link WorkMeter} counts it. */
-  public record Step(State state, AppliedResult applied, long workUnits) {}
+  public record Step(State state, AppliedResult applied, long workUnits, @Nullable Busy refused) {}
+
+  /** An object that has refused an attempt, because others hold it. */
+  public record Busy(ObjectKind kind, Bytes name) {}
 
   private final SafetyRules rules;
 
@@ -92,7 +98,7 @@ public final class EntryApplier {
           case COMMAND -> applyCommand(draft, entry);
         };
     draft.compactForQuota();
-    return new Step(draft.state(), applied, draft.meter.units());
+    return new Step(draft.state(), applied, draft.meter.units(), draft.refused);
   }
 
   private static AppliedResult applyCommand(Draft draft, Entry entry) {
@@ -149,6 +155,7 @@ public final class EntryApplier {
   private static Result executeNew(Draft draft, Request request, CommandTraits traits) {
     draft.wallMillis = request.wallMillis();
     draft.author = request.author();
+    draft.run = draft.level >= Level.SEVENTH ? request.run() : RunInfo.NONE;
     int level = traits.level();
     Result result =
         draft.level < level ? new LevelTooLow(level) : executeWithinQuotas(draft, request, traits);
@@ -198,6 +205,7 @@ public final class EntryApplier {
       case ReleaseAfter release -> GrantEnds.releaseAfter(draft, release);
       case RenewWithTtl renew -> GrantEnds.renew(draft, renew);
       case CancelWait cancel -> LockCommands.cancel(draft, cancel);
+      case Command.ForgetJob forget -> JobRuns.forget(draft, forget.name());
       case BreakDeadlock broken -> LockCommands.breakDeadlock(draft, broken.cycle());
       case ConfirmWaiter answer -> WaiterConfirmation.answer(draft, answer);
       case LockForce force -> LockCommands.force(draft, force);

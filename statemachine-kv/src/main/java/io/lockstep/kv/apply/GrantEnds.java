@@ -13,6 +13,7 @@ import io.lockstep.kv.command.Result.LockReleased;
 import io.lockstep.kv.command.Result.Renewed;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Grant;
+import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.Lock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ final class GrantEnds {
     }
     Lease lease = draft.leases.require(grant.lease());
     draft.leases = draft.leases.with(lease.releasingAt(draft.now + release.delayMillis()));
+    for (LockName name : draft.tickets.locksOf(grant.ticket())) {
+      JobRuns.ended(draft, name, grant, GrantEnd.RELEASED);
+    }
     return new LockReleased(release.name(), grant.token());
   }
 

@@ -96,6 +96,7 @@ final class LatchOnceCommands {
     Claimed running = once.running().get(claim.period());
     if (running != null) {
       long expiresIn = draft.leases.require(running.lease()).expiresInMillis(draft.now);
+      JobRuns.claimRefused(draft, claim.name(), running.lease());
       return new PeriodRunning(running.token(), expiresIn);
     }
     refusal =
@@ -113,9 +114,16 @@ final class LatchOnceCommands {
         draft.latchesAndPeriods.claimed(claim.name(), claim.period(), new Claimed(token, id));
     if (claim.maxHoldMillis() > 0) {
       HoldLimit limit =
-          new HoldLimit(GuardKind.ONCE, claim.name(), "", token, draft.now, claim.maxHoldMillis());
+          new HoldLimit(
+              GuardKind.ONCE,
+              claim.name(),
+              draft.run.owner(),
+              token,
+              draft.now,
+              claim.maxHoldMillis());
       draft.intents = draft.intents.with(ticketOf(id), limit);
     }
+    JobRuns.claimed(draft, claim, id, token);
     draft.onceChanged(OnceChange.CLAIMED, claim.name(), claim.period(), token);
     return new PeriodClaimed(token, id, lease.ttlMillis(), lease.expiresInMillis(draft.now));
   }
@@ -146,6 +154,7 @@ final class LatchOnceCommands {
       return new NameNotFound();
     }
     draft.latchesAndPeriods = draft.latchesAndPeriods.withoutOnce(name);
+    JobRuns.periodsRemoved(draft, name);
     return new Done();
   }
 
@@ -166,6 +175,7 @@ final class LatchOnceCommands {
       draft.latchesAndPeriods =
           draft.latchesAndPeriods.finished(work.name(), work.period(), claim.token());
     }
+    JobRuns.claimEnded(draft, work.name(), lease.id(), end);
     OnceChange change = done ? OnceChange.DONE : OnceChange.FREED;
     draft.onceChanged(change, work.name(), work.period(), claim.token());
   }

@@ -25,6 +25,7 @@ import io.lockstep.kv.command.GrantReference.ByToken;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource.ExistingLease;
 import io.lockstep.kv.command.LeaseSource.OwnLease;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
@@ -67,7 +68,11 @@ final class LockCommands {
       return new ValueTooLarge(valueBytesMax);
     }
     if (acquire.names().size() > 1) {
-      return MultiLocks.acquire(draft, acquire);
+      Result result = MultiLocks.acquire(draft, acquire);
+      if (result instanceof Failure.LastBusyLock busy) {
+        JobRuns.refused(draft, busy.name());
+      }
+      return result;
     }
     Lock known = draft.locks.get(acquire.name());
     Lock lock = known == null ? Lock.unheld(acquire.name()) : known;
@@ -163,6 +168,8 @@ final class LockCommands {
       Waiter waiter = draft.locks.require(first.waitsFor()).queue().require(first.ticket());
       if (draft.intents.of(waiter).failOnDeadlock()) {
         LockGrants.endDeadlocked(draft, cycle);
+      } else if (draft.level >= Level.SEVENTH) {
+        draft.contention = draft.contention.with(cycle);
       }
     }
     return new Result.Done();
@@ -312,6 +319,7 @@ final class LockCommands {
     }
     boolean free = isFree(draft.rules, lock, acquire.request());
     if (!free && acquire.ticketWaitMillis() == 0) {
+      JobRuns.refused(draft, lock.name());
       return draft.results().held(lock, permits);
     }
     long waitersMax = draft.limits.waitersOnLockMax();
@@ -328,6 +336,7 @@ final class LockCommands {
     if (refusal != null) {
       return refusal;
     }
+    JobRuns.register(draft, lock.name());
     Waiter waiter = newWaiter(draft, acquire, lock.name());
     draft.intents = draft.intents.with(waiter.ticket(), acquire.intent());
     if (free) {

@@ -10,6 +10,7 @@ import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.LockRequest;
 import io.lockstep.kv.command.LostGrant;
+import io.lockstep.kv.command.RunResult;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
@@ -112,6 +113,10 @@ final class LockGrants {
     draft.tickets = draft.tickets.without(grant.ticket(), lock.name());
     draft.access = draft.access.withoutTicket(grant.ticket());
     draft.intents = draft.intents.without(grant.ticket());
+    JobRuns.ended(draft, lock.name(), grant, end);
+    if (rest.grants().isEmpty()) {
+      draft.contention = draft.contention.withRefusals(lock.name(), 0);
+    }
     LockChange change =
         switch (end) {
           case RELEASED, REVOKED -> LockChange.RELEASED;
@@ -123,7 +128,7 @@ final class LockGrants {
         rest,
         grant,
         end == GrantEnd.FORCED ? reason : "",
-        LockEvents.timesOfEnd(grant, end, draft.now));
+        LockEvents.timesOfEnd(grant, end, draft.now).with(draft.run.result()));
   }
 
   /**
@@ -287,6 +292,10 @@ final class LockGrants {
     Outcome outcome = draft.intents.broken().contains(ticket) ? Outcome.DEADLOCK : Outcome.GAVE_UP;
     LockTimes times =
         new LockTimes(outcome, draft.now - waiter.sinceMillis(), 0, waiter.request().owner());
+    if (draft.contention.deadlocked().contains(ticket)) {
+      draft.contention = draft.contention.withoutWait(ticket);
+      times = times.with(RunResult.DEADLOCK);
+    }
     draft.lockChanged(LockChange.QUEUE, rest, rest.grants().latest(), "", times);
   }
 
@@ -452,6 +461,8 @@ final class LockGrants {
     draft.locks = draft.locks.with(granted);
     draft.tickets = draft.tickets.withTicket(ticket, lock.name());
     draft.intents = draft.intents.granted(lock.name(), grant);
+    draft.contention = draft.contention.withoutWait(ticket);
+    JobRuns.granted(draft, lock.name(), grant);
     LockTimes times = new LockTimes(Outcome.GRANTED, grant.waitedMillis(), 0, "");
     draft.lockChanged(LockChange.ACQUIRED, granted, grant, "", times);
   }

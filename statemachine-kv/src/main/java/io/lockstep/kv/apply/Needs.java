@@ -59,6 +59,7 @@ import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.GuardKind;
+import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
@@ -149,11 +150,7 @@ public final class Needs {
         keys(Verb.WRITE, KeyRange.prefix(delete.prefix()));
         guards(delete.guards());
       }
-      case Add add -> {
-        key(Verb.READ, add.key());
-        key(Verb.WRITE, add.key());
-        guards(add.guards());
-      }
+      case Add add -> counter(add);
       case Txn txn -> {
         transaction(txn.transaction());
         guards(txn.guards());
@@ -187,6 +184,7 @@ public final class Needs {
       case Command.SetQuota _, RetireBackups _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));
+      case Command.ForgetJob(JobName job) -> name(job.kind(), Verb.ADMIN, job.text());
       case ConfirmWaiter _, ServerAlive _, ServerGone _, BreakDeadlock _ ->
           out.accept(new Need.OnlyNodes());
       case AnnounceAddress _, PublishKey _, FirstQuota _ -> out.accept(new Need.OnlyNodes());
@@ -210,6 +208,12 @@ public final class Needs {
         subtree(Verb.WRITE, revert.path());
       }
     }
+  }
+
+  private void counter(Add add) {
+    key(Verb.READ, add.key());
+    key(Verb.WRITE, add.key());
+    guards(add.guards());
   }
 
   private void acquire(LockAcquire acquire) {

@@ -129,6 +129,7 @@ final class OverdueDependencies {
       case Command.LockRelease release -> grant(release.name(), release.grant());
       case Command.ReleaseAfter release -> grant(release.name(), release.grant());
       case Command.RenewWithTtl renew -> renewal(renew.renewal());
+      case Command.ForgetJob _ -> {}
       case Command.BreakDeadlock broken -> ticket(broken.cycle().first().ticket());
       case Command.CancelWait cancel -> ticket(cancel.ticket());
       case Command.ConfirmWaiter answer -> {

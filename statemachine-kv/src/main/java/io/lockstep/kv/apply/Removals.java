@@ -122,6 +122,7 @@ public final class Removals {
       case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _ -> false;
       case ArriveLatch _, ClaimOnce _ -> false;
       case JoinGroup _, ResizeGroup _ -> false;
+      case Command.ForgetJob forget -> state.jobs().get(forget.name()) != null;
       case BreakDeadlock _ -> false;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> false;
       case CloseSession close -> state.tree().session(close.session()) != null;

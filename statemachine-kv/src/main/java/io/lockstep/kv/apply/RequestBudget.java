@@ -22,6 +22,7 @@ import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.ForgetJob;
 import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
@@ -95,7 +96,7 @@ final class RequestBudget {
     return switch (command) {
       // These end one object. A client cannot split them, and an expiry would do the same work.
       case LeaseRevoke _, LockRelease _, ReleaseAfter _, Transfer _, CancelWait _ -> null;
-      case FinishOnce _, ServerGone _, BreakDeadlock _ -> null;
+      case FinishOnce _, ServerGone _, BreakDeadlock _, ForgetJob _ -> null;
       case LockForce force -> endsSeveralGrants(draft, force) ? REFUSED : null;
       case DeletePrefix delete -> () -> tooManyKeys(draft, delete);
       case Put _, Delete _, Add _, Txn _, Revert _, Undo _ -> REFUSED;

@@ -4,8 +4,10 @@ import io.lockstep.kv.access.AccessState;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
+import io.lockstep.kv.job.JobTable;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.LeaseTable;
+import io.lockstep.kv.lock.Contention;
 import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
@@ -53,6 +55,8 @@ public record State(
     OrderedMap<String, BackupSchedule> backups,
     Tree tree,
     IntentTable intents,
+    JobTable jobs,
+    Contention contention,
     long expiryLagMillis) {
   /**
    * The version of the hash function {@link #digest}. A node refuses a snapshot that has a
@@ -96,6 +100,8 @@ public record State(
           BackupSchedule.NONE,
           Tree.INITIAL,
           IntentTable.EMPTY,
+          JobTable.EMPTY,
+          Contention.NONE,
           0);
 
   public long revision() {
@@ -136,6 +142,8 @@ public record State(
         backups,
         newTree,
         intents,
+        jobs,
+        contention,
         expiryLagMillis);
   }
 
@@ -345,6 +353,9 @@ public record State(
     }
     if (!intents.isEmpty()) {
       digest.add(intents.digest());
+    }
+    if (level >= Level.SEVENTH) {
+      digest.add(jobs.jobs().digest()).add(contention.digest());
     }
     if (!backups.isEmpty()) {
       digest.add(backups.digest());

@@ -341,8 +341,12 @@ public sealed interface Command {
 
   /**
    * Ends the wait of the first waiter of a cycle, if it has asked for that and the cycle is intact.
+   * Otherwise, from level 7 on, it marks the waiters of an intact cycle for the history.
    */
   record BreakDeadlock(Cycle cycle) implements Command {}
+
+  /** Removes a job and its runs. Its lock or its periods stay as they are. */
+  record ForgetJob(JobName name) implements Command {}
 
   /** Announces the URL at which clients reach a member. */
   record AnnounceAddress(NodeId member, String url) implements Command {}

@@ -106,6 +106,8 @@ final class CommandCodec {
       case Proclaim proclaim -> LockCodec.write(out, proclaim);
       case Transfer transfer -> LockCodec.write(out, transfer);
       case ServerAlive alive -> FieldCodec.write(out.u8(10), alive.server());
+      case Command.ForgetJob(JobName job) ->
+          out.u8(LatchOnceCodec.FORGET_JOB).bytes(job.text()).bool(job.isLock());
       case BreakDeadlock(Cycle cycle) -> cycle.write(out.u8(LockCodec.BREAK_DEADLOCK));
       case ServerGone gone -> FieldCodec.write(out.u8(LockCodec.SERVER_GONE), gone.server());
       case AnnounceAddress(NodeId member, String url) ->
@@ -171,6 +173,7 @@ final class CommandCodec {
           LockRequestCodec.CONFIRMABLE ->
           LockRequestCodec.read(in, tag);
       case LockCodec.CONFIRM_WAITER -> LockCodec.readConfirmWaiter(in);
+      case LatchOnceCodec.FORGET_JOB -> new Command.ForgetJob(new JobName(in.bytes(), in.bool()));
       case LockCodec.BREAK_DEADLOCK -> new BreakDeadlock(Cycle.read(in));
       case LockCodec.FORCE -> LockCodec.readForce(in);
       case 48 -> new NamedLeaseGrant(FieldCodec.millis(in), in.i64());

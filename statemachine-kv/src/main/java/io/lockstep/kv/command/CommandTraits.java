@@ -163,6 +163,7 @@ public record CommandTraits(
       case Renew c -> row(CommandCodec.formatOf(c.renewals()), FIRST, RENEW, RENEWS, BY_MODE);
       case LeaseRevoke _ -> row(1, FIRST, RENEW, RELEASES, BY_MODE);
       case LockAcquire c -> ofAcquire(c);
+      case Command.ForgetJob _ -> row(17, SEVENTH, REMOVE, DELETES, BY_MODE);
       case BreakDeadlock _ -> row(16, SIXTH, SERVICE, ADMINISTERS, BY_MODE);
       case LockRelease c when !isLock(c.name()) -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
       case CancelWait c when c.request() != null -> row(8, FIRST, RENEW, RELEASES, BY_MODE);

@@ -17,6 +17,7 @@ import io.lockstep.raft.bytes.Bytes;
  */
 final class LatchOnceCodec {
   static final int FIRST_TAG = 80;
+  static final int FORGET_JOB = 87;
 
   private LatchOnceCodec() {}
 

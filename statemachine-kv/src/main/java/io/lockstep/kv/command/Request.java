@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
  *     not contain it
  */
 public record Request(
-    String principal, @Nullable RequestKey key, Command command, long wallMillis) {
+    String principal, @Nullable RequestKey key, Command command, long wallMillis, RunInfo run) {
   /** The greatest wall-clock time that a request can carry. Part of the format. */
   static final long WALL_MILLIS_MAX = 1L << 44;
+
+  public Request(String principal, @Nullable RequestKey key, Command command, long wallMillis) {
+    this(principal, key, command, wallMillis, RunInfo.NONE);
+  }
 
   /** A request as a client sends it. */
   public Request(String principal, @Nullable RequestKey key, Command command) {
@@ -27,6 +31,10 @@ public record Request(
 
   /** Returns this request with the wall clock of the leader that proposes it. */
   public Request proposedAt(long millis) {
-    return new Request(principal, key, command, millis);
+    return new Request(principal, key, command, millis, run);
+  }
+
+  public Request with(RunInfo info) {
+    return info.isNone() ? this : new Request(principal, key, command, wallMillis, info);
   }
 }

@@ -23,6 +23,9 @@ public final class RequestCodec {
    */
   private static final int TIMED = 10;
 
+  /** The first format that can have a {@link RunInfo}. */
+  private static final int WITH_RUN = Level.formatMax(Level.SEVENTH);
+
   private static final int KEY_TEXT_BYTES_MAX = 128;
   private static final int FINGERPRINT_BYTES_MAX = 64;
 
@@ -50,11 +53,18 @@ public final class RequestCodec {
     if (request.wallMillis() > 0) {
       out.u8(TIMED).varint(request.wallMillis());
     }
-    out.u8(CommandTraits.of(request.command()).format()).text(request.principal());
+    int format = formatOf(request);
+    out.u8(format).text(request.principal());
     RequestKey key = request.key();
     out.bool(key != null);
     if (key != null) {
       out.text(key.scope()).bytes(key.text()).bytes(key.fingerprint());
+    }
+    if (format >= WITH_RUN) {
+      out.bool(!request.run().isNone());
+    }
+    if (!request.run().isNone()) {
+      request.run().write(out);
     }
     CommandCodec.write(out, request.command());
     return out.toBytes();
@@ -126,11 +136,12 @@ public final class RequestCodec {
     if (format < 1) {
       throw new Malformed("unknown request format " + format);
     }
-    Request request =
-        new Request(
-            FieldCodec.text(in), in.bool() ? readKey(in) : null, CommandCodec.read(in), wallMillis);
+    String principal = FieldCodec.text(in);
+    RequestKey key = in.bool() ? readKey(in) : null;
+    RunInfo run = format >= WITH_RUN && in.bool() ? RunInfo.read(in) : RunInfo.NONE;
+    Request request = new Request(principal, key, CommandCodec.read(in), wallMillis, run);
     in.end();
-    if (CommandTraits.of(request.command()).format() != format) {
+    if (formatOf(request) != format) {
       throw new Malformed("format " + format + " is not the first one that has the command");
     }
     return request;
@@ -143,5 +154,10 @@ public final class RequestCodec {
       throw new Malformed("an idempotency key is empty");
     }
     return new RequestKey(scope, text, FieldCodec.bytes(in, FINGERPRINT_BYTES_MAX));
+  }
+
+  private static int formatOf(Request request) {
+    return Math.max(
+        CommandTraits.of(request.command()).format(), request.run().isNone() ? 0 : WITH_RUN);
   }
 }

@@ -10,7 +10,11 @@ public enum LockProblem {
   /** The grants of a lock or semaphore keep expiring. */
   EXPIRING,
   /** The leaders of an election keep failing. */
-  UNSTABLE;
+  UNSTABLE,
+  /** A whole period of a job has passed without a success. */
+  LATE,
+  /** The last run of a job has failed. */
+  FAILING;
 
   public String text() {
     return name().toLowerCase(Locale.ROOT);

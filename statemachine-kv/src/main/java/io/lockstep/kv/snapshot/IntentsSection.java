@@ -66,7 +66,7 @@ final class IntentsSection {
     return wait;
   }
 
-  private static <V> void writeMap(
+  static <V> void writeMap(
       ItemWriter out, OrderedMap<TicketId, V> map, BiConsumer<V, ByteWriter> value)
       throws IOException {
     Fields.writeCount(out, map.size());
@@ -79,8 +79,7 @@ final class IntentsSection {
     }
   }
 
-  private static void readMap(ItemReader in, BiConsumer<TicketId, ByteReader> value)
-      throws IOException {
+  static void readMap(ItemReader in, BiConsumer<TicketId, ByteReader> value) throws IOException {
     TicketId ticket = null;
     for (long left = Fields.readCount(in); left > 0; left--) {
       ByteReader item = in.next();

@@ -16,6 +16,7 @@ import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lease.LeaseTable;
+import io.lockstep.kv.lock.Contention;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.Grants;
@@ -147,6 +148,7 @@ public final class NewEpoch {
 
   private State state() {
     LeaseTable leases = leases();
+    LatchOnceTable periods = latchesAndPeriods();
     return new State(
         offset.index(before.appliedIndex()),
         now,
@@ -159,13 +161,18 @@ public final class NewEpoch {
         before.requests(),
         ids(),
         workers(),
-        latchesAndPeriods(),
+        periods,
         before.shards().withoutWorkers(),
         MemberTable.EMPTY,
         access(leases),
         backups(),
         before.tree().inNewEpoch(offset.revision(), committed, now),
         IntentTable.EMPTY,
+        before
+            .jobs()
+            .restored(
+                lease -> periods.workOf(lease) != null, before.log().clock().wallMillisAt(now)),
+        Contention.NONE,
         0);
   }
 

@@ -171,7 +171,15 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               Level.SIXTH,
               (state, out) -> state.tree().partials().write(out),
               (in, state) -> state.tree = state.tree.with(PartialRequests.read(in))),
-          new Section(24, "intents", 1, Level.SIXTH, IntentsSection::write, IntentsSection::read));
+          new Section(24, "intents", 1, Level.SIXTH, IntentsSection::write, IntentsSection::read),
+          new Section(25, "jobs", 1, Level.SEVENTH, JobsSection::write, JobsSection::read),
+          new Section(
+              26,
+              "contention",
+              1,
+              Level.SEVENTH,
+              ContentionSection::write,
+              ContentionSection::read));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

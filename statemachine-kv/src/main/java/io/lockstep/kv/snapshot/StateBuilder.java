@@ -5,7 +5,9 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
+import io.lockstep.kv.job.JobTable;
 import io.lockstep.kv.key.KeySpace;
+import io.lockstep.kv.lock.Contention;
 import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
@@ -37,6 +39,8 @@ final class StateBuilder {
   OrderedMap<String, BackupSchedule> backups = BackupSchedule.NONE;
   Tree tree = Tree.INITIAL;
   IntentTable intents = IntentTable.EMPTY;
+  JobTable jobs = JobTable.EMPTY;
+  Contention contention = Contention.NONE;
 
   /** The keys at the oldest revision in {@link #log}. */
   KeySpace oldestKeys = KeySpace.EMPTY;
@@ -81,6 +85,8 @@ final class StateBuilder {
         backups,
         tree,
         intents,
+        jobs,
+        contention,
         0);
   }
 

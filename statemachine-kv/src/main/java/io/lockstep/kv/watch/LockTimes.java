@@ -2,8 +2,10 @@ package io.lockstep.kv.watch;
 
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
+import io.lockstep.kv.command.RunResult;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.raft.bytes.ByteReader;
+import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 import java.util.List;
 import java.util.Locale;
@@ -13,8 +15,13 @@ import org.jspecify.annotations.Nullable;
  * The times of a wait or a grant that has ended, in cluster time. Events have them from level 6 on.
  *
  * @param waiter the owner of a waiter that got no grant; otherwise empty
+ * @param result the result that the holder has stated, or the mark of a deadlock; from level 7 on
  */
-public record LockTimes(Outcome outcome, long waitedMillis, long heldMillis, String waiter) {
+public record LockTimes(
+    Outcome outcome, long waitedMillis, long heldMillis, String waiter, RunResult result) {
+  /** Precedes the result, if there is one. No outcome has this code. */
+  private static final int WITH_RESULT = 128;
+
   private static final List<Outcome> OUTCOMES = List.of(Outcome.values());
 
   /** The order is part of the snapshot format. */
@@ -45,6 +52,19 @@ public record LockTimes(Outcome outcome, long waitedMillis, long heldMillis, Str
     }
   }
 
+  public LockTimes(Outcome outcome, long waitedMillis, long heldMillis, String waiter) {
+    this(outcome, waitedMillis, heldMillis, waiter, RunResult.UNKNOWN);
+  }
+
+  public LockTimes with(RunResult stated) {
+    return new LockTimes(outcome, waitedMillis, heldMillis, waiter, stated);
+  }
+
+  /** Whether a wait has ended in a deadlock, by the cluster or by its client. */
+  public boolean endsDeadlock() {
+    return outcome == Outcome.DEADLOCK || (outcome == Outcome.GAVE_UP && result.isKnown());
+  }
+
   /** The times of an event; null if it has none. */
   public static @Nullable LockTimes of(Event event) {
     return event instanceof Event.OfGrant change ? change.times() : null;
@@ -53,7 +73,7 @@ public record LockTimes(Outcome outcome, long waitedMillis, long heldMillis, Str
   static Digest addTo(Digest digest, @Nullable LockTimes times) {
     return times == null
         ? digest
-        : digest
+        : (times.result.isKnown() ? times.result.addTo(digest) : digest)
             .add(Fields.code(OUTCOMES, times.outcome))
             .add(times.waitedMillis)
             .add(times.heldMillis)
@@ -61,15 +81,24 @@ public record LockTimes(Outcome outcome, long waitedMillis, long heldMillis, Str
   }
 
   static long weightOf(@Nullable LockTimes times) {
-    return times == null ? 0 : times.waiter.length();
+    return times == null ? 0 : times.waiter.length() + times.result.detail().length();
   }
 
   void write(ByteWriter out) {
+    if (result.isKnown()) {
+      result.write(out.u8(WITH_RESULT));
+    }
     out.u8(Fields.code(OUTCOMES, outcome)).varint(waitedMillis).varint(heldMillis).text(waiter);
   }
 
   static LockTimes read(ByteReader in) {
+    int first = in.u8();
+    RunResult result = first == WITH_RESULT ? RunResult.read(in) : RunResult.UNKNOWN;
+    int code = result.isKnown() ? in.u8() : first;
+    if (code < 1 || code > OUTCOMES.size()) {
+      throw new Malformed("unknown outcome " + code);
+    }
     return new LockTimes(
-        Fields.constant(OUTCOMES, in), Fields.number(in), Fields.number(in), FieldCodec.text(in));
+        OUTCOMES.get(code - 1), Fields.number(in), Fields.number(in), FieldCodec.text(in), result);
   }
 }

@@ -270,7 +270,11 @@ public final class ModelAnswers {
       case Command.SetQuota _ -> true;
       case Command.ReleaseShards _, Command.RemoveWorker _, Command.DeleteGroup _ -> true;
       case Command.DrainWorkers drain -> !drain.cancel();
-      case Command.ServerGone _, Command.BreakDeadlock _, Command.SetLeaderZone _ -> true;
+      case Command.ServerGone _,
+          Command.BreakDeadlock _,
+          Command.ForgetJob _,
+          Command.SetLeaderZone _ ->
+          true;
       default -> false;
     };
   }

@@ -6,6 +6,7 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.BackupReport;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Intent;
+import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Quota;
@@ -52,6 +53,7 @@ public final class CommandExamples {
     commands.add(new Command.ReportBackup("default", 9, new BackupReport.Saved(7, 1, "a:/b")));
     commands.add(new Command.RetireBackups("default"));
     commands.add(new Command.Compact(0, 1));
+    commands.add(new Command.ForgetJob(new JobName(Bytes.utf8("job"), true)));
     commands.add(new Command.BreakDeadlock(Intents.cycle()));
     Intent intent = new Intent(List.of(new Intent.HeldGrant(new LeaseId(7, 2), 5)), true, 1_000);
     commands.add(Intents.request("l", "o").confirmable(true).with(intent));

@@ -2,6 +2,7 @@
 import { token } from "./api.js";
 import { Changes } from "./changes.js";
 import { Health } from "./health.js";
+import { Jobs } from "./jobs.js";
 import { Keys } from "./keys.js";
 import { Leases } from "./leases.js";
 import { useEffect, useRef, useState } from "./lib/hooks.js";
@@ -24,12 +25,13 @@ const NOTICE_MILLIS = 8000;
 
 const LocksOrLock = ({ route }) => html`<${route.name ? Lock : Locks} key=${route.view} route=${route} />`;
 
-/** The views. A user sees one if it may read some objects of the kind `on`. */
+/** The views. A user sees one if it may read some objects of a kind in `on`. */
 const VIEWS = {
   overview: { title: "Overview", View: Overview },
   keys: { title: "Keys", View: Keys, on: "key" },
   changes: { title: "Changes", View: Changes, on: "key" },
   ...Object.fromEntries(Object.entries(KINDS).map(([view, { title, on }]) => [view, { title, on, View: LocksOrLock }])),
+  jobs: { title: "Jobs", View: Jobs, on: ["lock", "once"] },
   shards: { title: "Shards", View: Shards, on: "shard" },
   tree: { title: "ZooKeeper", View: Tree, on: "tree" },
   leases: { title: "Leases", View: Leases },
@@ -38,7 +40,7 @@ const VIEWS = {
   roles: { title: "Roles", View: Roles, on: "user" },
 };
 
-const mayOpen = (view, session) => Boolean(session.auth) && (!view.on || session.may.any(view.on, "read"));
+const mayOpen = (view, session) => Boolean(session.auth) && (!view.on || [view.on].flat().some((kind) => session.may.any(kind, "read")));
 
 const Navigation = ({ session, route }) => html`
   <div class="side">

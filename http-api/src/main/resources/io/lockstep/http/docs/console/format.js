@@ -27,6 +27,9 @@ export function duration(millis) {
   return shown.map((part) => part.join(" ")).join(" ");
 }
 
+/** Like `duration`, for a time that can be below a second. */
+export const elapsed = (millis) => (millis >= 1000 ? duration(millis) : `${millis < 1 ? "<1" : Math.floor(millis)} ms`);
+
 const twoDigits = (value) => String(value).padStart(2, "0");
 
 export const day = (date) => `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`;

@@ -9,8 +9,8 @@ import { html, sentence } from "./ui.js";
 /** The same share as that of the alert. */
 const QUOTA_WARNING_SHARE = 0.8;
 
-/** The header reads the quotas of the teams with every fifth session. */
-const QUOTA_TICKS = 5;
+/** The header reads the quotas of the teams and the deadlocks with every fifth session. */
+const REPORT_TICKS = 5;
 
 const NAME_CHARACTERS_MAX = 60;
 
@@ -131,8 +131,15 @@ function teams({ prefixes, users }) {
   }];
 }
 
-/** The findings about the session and the response of /v1/quotas, the worst first. */
-export function findings(session, quotas) {
+/** The report has deadlocks first. */
+const deadlocks = ({ items }) => items.filter((item) => item.problem === "deadlock").map((item) => ({
+  tone: "warn",
+  text: "Clients are in a deadlock: they wait until one of them gives up",
+  detail: html`<a href=${link(`${item.kind}s`, bytesOf(item, "name"))}>Show the cycle</a>`,
+}));
+
+/** The findings about the session, the quotas and the problems of locks, the worst first. */
+export function findings(session, quotas, problems) {
   const { problem, cluster, checks, node = "The node" } = session;
   if (problem) {
     const what = problem.status === 0 ? `${node} does not answer` : `${node} refuses to answer`;
@@ -149,14 +156,16 @@ export function findings(session, quotas) {
       .map((check) => ({ tone: "bad", text: `${node} fails its ${check.name} check`, detail: sentence(check.detail) })),
     ...(cluster ? [...predecessors(cluster), ...space(cluster)] : []),
     ...(quotas ? teams(quotas) : []),
+    ...(problems ? deadlocks(problems) : []),
   ];
   return ["bad", "warn", "good"].flatMap((tone) => all.filter((finding) => finding.tone === tone));
 }
 
 /** The header of each view. Screen readers announce a change of its first words, not each new age. */
 export function Health({ session }) {
-  const { data: quotas } = useLive(() => read("/v1/quotas"), [], Math.floor(session.tick / QUOTA_TICKS));
-  const [first, ...others] = findings(session, quotas);
+  const { data: quotas } = useLive(() => read("/v1/quotas"), [], Math.floor(session.tick / REPORT_TICKS));
+  const { data: problems } = useLive(() => read("/v1/lock-reports/problems?limit=1"), [], Math.floor(session.tick / REPORT_TICKS));
+  const [first, ...others] = findings(session, quotas, problems);
   const warnings = session.cluster?.warnings ?? [];
   return html`
     <header id="health" class=${first.tone}>

@@ -1,4 +1,4 @@
-// Shows deadlocks, overdue holders, and locks whose holders keep failing.
+// Shows deadlocks, overdue holders, locks whose holders keep failing, and late or failing jobs.
 import { readIfExists, url } from "./api.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf } from "./names.js";
@@ -8,6 +8,8 @@ import { Card, html, Note, Text, Warning } from "./ui.js";
 /** The node reads all locks for this report, so the page asks less often than for others. */
 const TICKS = 3;
 
+const viewOf = ({ kind, problem }) => (kind === "once" || ["late", "failing"].includes(problem) ? "jobs" : `${kind}s`);
+
 export function LockProblems({ kind, name, prefix }) {
   const { tick } = useSession();
   const { data } = useLive(
@@ -16,7 +18,7 @@ export function LockProblems({ kind, name, prefix }) {
     <${Card} title="Problems of locks">
       ${data.items.map((item) => html`
         <${Warning}>
-          <${Text} of=${`${item.text}.`} /> ${!name && item.kind !== "once" && html`<a href=${link(`${item.kind}s`, bytesOf(item, "name"))}>Details</a>`}
+          <${Text} of=${`${item.text}.`} /> ${!name && html`<a href=${link(viewOf(item), bytesOf(item, "name"))}>Details</a>`}
         <//>`)}
       ${(data.more || !data.complete) && html`<${Note}>Further locks may have problems.<//>`}
     <//>`;

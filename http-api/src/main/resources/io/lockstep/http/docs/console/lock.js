@@ -2,7 +2,7 @@
 import { nameUrl, read, readIfExists } from "./api.js";
 import { command, CommandLine } from "./command.js";
 import { Action, Confirm } from "./dialog.js";
-import { duration, number } from "./format.js";
+import { duration, elapsed, number } from "./format.js";
 import { useState } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
 import { LockProblems } from "./lock-problems.js";
@@ -78,7 +78,7 @@ function Holders({ view, name, lock }) {
     [KINDS[view].holder]: ownerCell,
     User: userOf,
     Permits: view === "semaphores" && ((holder) => holder.permits),
-    "Held for": (holder) => duration(holder.held_for_ms),
+    "Held for": (holder) => elapsed(holder.held_for_ms),
     "Time left": (holder) => timeLeft(holder, session),
     Token: (holder) => holder.token,
     Lease: lease,
@@ -111,7 +111,7 @@ function LastHolders({ lock }) {
   const columns = {
     Holder: ownerCell,
     User: userOf,
-    "Held for": (past) => duration(past.held_for_ms),
+    "Held for": (past) => elapsed(past.held_for_ms),
     Ended: (past) => `${duration(past.ended_ms_ago)} ago`,
     Token: (past) => past.token,
     End: (past) => html`<${Badge} tone=${tones[past.end]}>${past.end}<//> ${textIfAny(past.reason)}`,

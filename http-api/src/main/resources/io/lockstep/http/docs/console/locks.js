@@ -1,7 +1,7 @@
 // Lists the locks, elections or semaphores with the longest wait or hold.
 import { read, url } from "./api.js";
 import { command, CommandLine } from "./command.js";
-import { duration, number } from "./format.js";
+import { duration, elapsed, number } from "./format.js";
 import { useLive, useSession } from "./live.js";
 import { LockProblems } from "./lock-problems.js";
 import { bytesOf, visible } from "./names.js";
@@ -62,7 +62,7 @@ function LockTable({ view, locks, prefix = "", brief }) {
     [KINDS[view].holder]: holder,
     User: !brief && ((lock) => textIfAny(lock.holders[0]?.user)),
     Permits: view === "semaphores" && ((lock) => `${number(lock.permits_held)} of ${number(lock.limit)}`),
-    "Held for": (lock) => held(lock) >= 0 && duration(held(lock)),
+    "Held for": (lock) => held(lock) >= 0 && elapsed(held(lock)),
     "Time left": !brief && ((lock) => lock.holders[0] && timeLeft(lock.holders[0], session)),
     Waiters: !brief && ((lock) => lock.waiters > 0 && number(lock.waiters)),
     "Longest wait": (lock) => lock.waiters > 0 && html`<${Badge} tone=${view === "elections" ? "" : "warn"}>${duration(waited(lock))}<//>`,

@@ -147,6 +147,8 @@ class DivergenceIT {
             wrong.backups(),
             wrong.tree(),
             wrong.intents(),
+            wrong.jobs(),
+            wrong.contention(),
             0);
     files.save(meta, new KvSnapshot(wrongAtOnce));
   }
