@@ -23,6 +23,7 @@ var (
 	lockKind      = kind{"lock", "acquire", "release", "the lock"}
 	semaphoreKind = kind{"semaphore", "acquire", "release", "the permit of"}
 	electionKind  = kind{"election", "campaign", "resign", "the leadership of"}
+	onceKind      = kind{"once", "claim", "", "the claim of"}
 )
 
 // An acquisition gets one grant, at once or after a wait in the queue.
@@ -33,16 +34,24 @@ type acquisition struct {
 	ttl, wait time.Duration
 	fields    fields
 
+	header         http.Header // has the options that older nodes must ignore
+	maxHold        time.Duration
 	failOnDeadlock bool
 
 	end    time.Duration // of the wait
 	queued bool          // The client has created the lease, so a release does not end it.
 	warned bool
+	hasRun bool // The client has called the work.
 }
 
 func (a *acquisition) subject() string { return fmt.Sprintf("%s %q", a.kind.noun, a.name) }
 
-func (a *acquisition) path() string { return "/v1/" + a.kind.name + "s/" + Escape(a.name) }
+func (a *acquisition) path() string {
+	if a.kind == onceKind {
+		return "/v1/once/" + Escape(a.name)
+	}
+	return "/v1/" + a.kind.name + "s/" + Escape(a.name)
+}
 
 func (a *acquisition) left() time.Duration { return a.end - a.client.now() }
 
@@ -52,13 +61,28 @@ func (a *acquisition) post(verb string, body fields) Request {
 
 func (a *acquisition) request(body fields) Request {
 	maps.Copy(body, a.fields)
-	return a.post(a.kind.acquire, body)
+	request := a.post(a.kind.acquire, body)
+	if request.Header = a.header.Clone(); a.wait > 0 {
+		request.Header.Set("Lockstep-Waiting", "true")
+	}
+	if a.fields["names"] != nil {
+		request.Path = "/v1/locks:acquire"
+	}
+	return request
 }
 
 // renewal renews the grant itself, because its lease can outlive a forced release.
-func (a *acquisition) renewal(lease string) Request { return a.post("renew", fields{"lease": lease}) }
+func (a *acquisition) renewal(lease string) Request {
+	if a.kind == onceKind {
+		return leaseRenewal(lease)
+	}
+	return a.post("renew", fields{"lease": lease})
+}
 
 func (a *acquisition) release(lease string) Request {
+	if a.kind == onceKind {
+		return leaseDeletion(lease)
+	}
 	return a.post(a.kind.release, fields{"lease": lease})
 }
 
@@ -72,7 +96,7 @@ func (a *acquisition) abandon(lease string) {
 
 func (a *acquisition) acquire(ctx context.Context) (granted leased, err error) {
 	a.end = a.client.now() + min(a.wait, forever)
-	for {
+	for pause := retryPause; ; pause = min(2*pause, pollMax) {
 		a.awaitCleanUps(ctx)
 		if a.queued {
 			granted, err = a.queue(ctx)
@@ -88,6 +112,8 @@ func (a *acquisition) acquire(ctx context.Context) (granted leased, err error) {
 		switch {
 		case a.left() <= 0:
 			return granted, err
+		case details(err).Code == "period-running": // A period has no queue, so the client asks again.
+			sleep(ctx, min(a.left(), jitter(pause)))
 		case details(err).Is(ErrBusy): // errors.Is would also match the cause of a context.
 			a.queued = true
 		case isTemporary(err) || details(err).Is(ErrLost):
@@ -185,7 +211,7 @@ func (a *acquisition) poll(ctx context.Context, lease, ticket string, isNew bool
 	request := Request{Method: "GET", Path: a.path(), Query: url.Values{"ticket": {ticket}, "wait": {millis(wait)}}}
 	if ticket == "" {
 		request = a.request(fields{"lease": lease, "keep": true, "wait": millis(wait)})
-		request.Header = a.deadlockHeader(ctx)
+		maps.Copy(request.Header, a.deadlockHeader(ctx))
 	}
 	request.Wait = wait
 	return a.client.sendForLease(ctx, &call{Request: request})

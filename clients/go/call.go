@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"lockstep.invalid/lockstep/clients/go/internal/config"
 )
 
 const (
@@ -64,6 +66,9 @@ func (k *call) attemptLimit(timeout, now time.Duration) time.Duration {
 }
 
 func (c *Client) send(ctx context.Context, k *call) (response *Response, err error) {
+	if c.config.MissesTestNode() {
+		return nil, newError("not-the-test-node", NotApplied, "%v", config.ErrNotTheTestNode)
+	}
 	if raw, ok := k.Body.([]byte); ok || k.Body == nil {
 		k.content = slices.Clone(raw) // net/http may still read it after a timeout.
 	} else if k.content, err = json.Marshal(k.Body); err != nil {
@@ -171,6 +176,7 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 
 // served ignores renewals and releases, because an overloaded node may serve nothing else.
 func (c *Client) served(k *call) {
+	c.logChangeOfNode(k.route)
 	if !k.isUpkeep {
 		c.outage.end()
 	}

@@ -36,10 +36,11 @@ type Client struct {
 	calls, upkeep, polls, newPolls slots
 	reconnect                      slots // has the one call that connects in a long outage
 
-	holding     atomic.Int32 // the calls that wait for, hold or release a grant
-	shortCalls  atomic.Int32 // those in progress that neither wait nor stream
-	abandoned   atomic.Int32 // the grants and leases whose end is still to be sent
-	watchesFrom atomic.Int64 // the earliest time at which a watch connects
+	holding      atomic.Int32             // the calls that wait for, hold or release a grant
+	shortCalls   atomic.Int32             // those in progress that neither wait nor stream
+	abandoned    atomic.Int32             // the grants and leases whose end is still to be sent
+	watchesFrom  atomic.Int64             // the earliest time at which a watch connects
+	lastEndpoint atomic.Pointer[endpoint] // has served the last call
 
 	open          context.Context // ends with Close
 	close         context.CancelCauseFunc
@@ -51,7 +52,7 @@ type Option func(*config.Config)
 
 // WithEndpoints sets the URLs of the nodes, in place of LOCKSTEP_ENDPOINTS.
 func WithEndpoints(urls ...string) Option {
-	return func(c *config.Config) { c.Endpoints = strings.Join(urls, ",") }
+	return func(c *config.Config) { c.Endpoints, c.IsAmbient = strings.Join(urls, ","), false }
 }
 
 // WithCertificates sets the folder that "lockstep certs user" wrote, in place of LOCKSTEP_CERTS.
@@ -79,7 +80,8 @@ func WithOwner(owner string) Option {
 	return func(c *config.Config) { c.Owner = owner }
 }
 
-// WithLogger sets the logger for failures that no call returns. The default
+// WithLogger sets the logger for doubt, loss, a change of the node, and failures
+// that no call returns. The default
 // is [slog.Default], and nil discards them.
 func WithLogger(logger *slog.Logger) Option {
 	return func(c *config.Config) { c.Logger = cmp.Or(logger, slog.New(slog.DiscardHandler)) }
@@ -91,6 +93,7 @@ func New(options ...Option) (*Client, error) {
 	for _, apply := range options {
 		apply(&settings)
 	}
+	settings.PreferTestNode()
 	urls, err := settings.Validate()
 	if err != nil {
 		return nil, fmt.Errorf("lockstep: %w", err)
@@ -156,6 +159,15 @@ func (c *Client) whileOpen(ctx context.Context) (context.Context, context.Cancel
 // warn logs on another goroutine, because a blocked logger must not delay a renewal.
 func (c *Client) warn(message string, args ...any) {
 	go c.config.Logger.Warn("lockstep: "+message, args...)
+}
+
+func (c *Client) logChangeOfNode(served route) {
+	if served.endpoint != c.routes.first(false).endpoint {
+		return // A late response says nothing about the next call.
+	}
+	if before := c.lastEndpoint.Swap(served.endpoint); before != nil && before != served.endpoint {
+		go c.config.Logger.Info("lockstep: the client now uses another node", "node", fmt.Sprint(served))
+	}
 }
 
 // sleep reports false if the context ends first.

@@ -56,7 +56,7 @@ func (e *Error) Is(target error) bool {
 		return e.afterWork
 	}
 	switch e.Code {
-	case "lock-held":
+	case "lock-held", "period-running":
 		return target == ErrBusy
 	case "grant-in-doubt":
 		return target == ErrInDoubt

@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"sync/atomic"
 	"time"
 )
 
-// A Grant is a lock, permit or leadership. It is valid only until its function returns.
+// A Grant is a lock, permit, leadership or claim. It is valid only until its function returns.
 type Grant struct {
 	of       *acquisition
 	lease    string
@@ -64,7 +65,13 @@ func (g *Grant) guard() string {
 	return text
 }
 
-func (g *Grant) release() error {
+// Period returns the name of the period under [Client.Once], and is empty otherwise.
+func (g *Grant) Period() string {
+	period, _ := g.of.fields["period"].(string)
+	return period
+}
+
+func (g *Grant) release(result string) error {
 	state := g.keeper.check()
 	g.released.Store(true)
 	g.keeper.stop()
@@ -75,10 +82,17 @@ func (g *Grant) release() error {
 		own.cause = state
 		return &own
 	}
-	release := &call{Request: a.release(g.lease), repeatable: true, isUpkeep: true, grantEnd: g.keeper.times().deadline}
+	request, completes := a.release(g.lease), a.kind == onceKind && result == succeeded
+	if completes {
+		request = a.post("done", fields{"token": g.token})
+	}
+	request.Header = http.Header{"Lockstep-Result": {result}}
+	release := &call{Request: request, repeatable: true, isUpkeep: true, grantEnd: g.keeper.times().deadline}
 	_, err := a.client.send(context.Background(), release)
-	if err != nil || a.queued {
+	if a.queued {
 		a.abandon(g.lease)
+	} else if err != nil {
+		a.client.abandon(a.ttl, request)
 	}
 	switch e := details(err); {
 	case err == nil:
@@ -87,7 +101,7 @@ func (g *Grant) release() error {
 		e.Outcome = Unknown
 		e.Message = fmt.Sprintf("the function has run, but the release of %s has failed: %s", a.subject(), e.Message)
 		return e
-	case e.Outcome == Unknown && e.Code != "grant-lost":
+	case e.Outcome == Unknown && e.Code != "grant-lost" && !completes:
 		return nil // An attempt without a response has released it.
 	default:
 		return lostError(a.subject(), e.Message)

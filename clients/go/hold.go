@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"slices"
 	"time"
 )
 
@@ -25,6 +27,25 @@ func TTL(ttl time.Duration) GrantOption {
 // Each request keeps its timeout, so in an outage the call can end later.
 func MaxWait(wait time.Duration) GrantOption {
 	return func(a *acquisition) { a.wait = wait }
+}
+
+// MaxHold limits the work: 1 ms to 365 days. After it the grant is in doubt for good.
+// The client renews it until the function returns, and the cluster reports it as overdue.
+func MaxHold(limit time.Duration) GrantOption {
+	return func(a *acquisition) {
+		a.maxHold = limit
+		a.header.Set("Lockstep-Max-Hold", millis(limit))
+	}
+}
+
+// Job lets "lockstep jobs" list the runs under a lock. Unless every is 0, the job
+// is late if a whole period of that length, 1 s to 366 days, has no success.
+func Job(every time.Duration) GrantOption {
+	return func(a *acquisition) {
+		if a.header.Set("Lockstep-Job", "true"); every != 0 {
+			a.header.Set("Lockstep-Job", millis(every))
+		}
+	}
 }
 
 // FailOnDeadlock lets the cluster end the wait with [ErrDeadlock] if it is part of a cycle.
@@ -58,6 +79,19 @@ func (c *Client) WithLock(ctx context.Context, name string, work Work, options .
 	return c.hold(ctx, &acquisition{kind: lockKind, name: name, fields: fields{}}, work, options)
 }
 
+// WithLocks is like [Client.WithLock], for up to 32 locks. It gets them all at
+// once and with one token, so the order of the names cannot cause a deadlock.
+func (c *Client) WithLocks(ctx context.Context, names []string, work Work, options ...GrantOption) error {
+	a := &acquisition{kind: lockKind, fields: fields{}}
+	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > 0 {
+		a.name = names[0]
+	}
+	if len(names) > 1 {
+		a.fields["names"] = names
+	}
+	return c.hold(ctx, a, work, options)
+}
+
 // WithPermit is like [Client.WithLock], for one of the limit permits of a semaphore.
 func (c *Client) WithPermit(ctx context.Context, name string, limit int, work Work, options ...GrantOption) error {
 	return c.hold(ctx, &acquisition{kind: semaphoreKind, name: name, fields: fields{"limit": limit}}, work, options)
@@ -72,7 +106,12 @@ func (c *Client) hold(ctx context.Context, a *acquisition, work Work, options []
 	if a.name == "" || work == nil {
 		return invalid("a grant needs a name and a function: give both")
 	}
-	a.client, a.ttl, a.wait, a.fields["owner"] = c, defaultTTL, forever, c.config.Owner
+	a.client, a.ttl, a.header = c, defaultTTL, http.Header{}
+	if a.kind == onceKind {
+		a.header.Set("Lockstep-Owner", Escape(c.config.Owner))
+	} else {
+		a.wait, a.fields["owner"] = forever, c.config.Owner
+	}
 	for _, apply := range options {
 		apply(a)
 	}
@@ -88,21 +127,28 @@ func (c *Client) hold(ctx context.Context, a *acquisition, work Work, options []
 	grant.outer, _ = ctx.Value(grantKey{c}).(*Grant)
 	grant.keeper = c.keep(ctx, a.subject(), granted, a)
 	ctx = context.WithValue(grant.keeper.doubted, grantKey{c}, grant)
+	result := "failure;panic"
 	defer func() {
 		cause := context.Cause(ctx)
+		if err == nil && a.kind == onceKind && result != succeeded {
+			err = cause // The work may have returned early.
+		}
 		if errors.Is(err, context.Canceled) && cause != nil && !errors.Is(err, cause) {
 			err = fmt.Errorf("%w: %w", err, cause)
 		}
 		if inner := details(err); inner.afterWork {
 			inner.afterWork = false // Only the work of a nested call is finished.
 		}
-		if failure := grant.release(); err == nil {
+		if failure := grant.release(result); err == nil {
 			err, details(failure).afterWork = failure, true
 		} else if errors.Is(failure, ErrLost) && !errors.Is(err, ErrLost) {
 			err = errors.Join(failure, err)
 		}
 	}()
-	return work(ctx, grant)
+	a.hasRun = true
+	err = work(ctx, grant)
+	result = grant.result(ctx, err)
+	return err
 }
 
 // grantKey finds the innermost grant of a client in a context.
@@ -111,7 +157,7 @@ type grantKey struct{ client *Client }
 // heldIn names the grants under which the caller runs, the innermost first.
 func (c *Client) heldIn(ctx context.Context) (held []string) {
 	for g, _ := ctx.Value(grantKey{c}).(*Grant); g != nil; g = g.outer {
-		if g.Remaining() > 0 {
+		if g.Remaining() > 0 && g.of.kind != onceKind {
 			held = append(held, fmt.Sprintf("%s:%d", g.lease, g.token))
 		}
 	}

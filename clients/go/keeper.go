@@ -18,6 +18,10 @@ type keeper struct {
 	hasGrant bool
 	renewal  Request // renews it alone
 
+	of          *acquisition // is nil for a lease without a grant
+	heldSince   time.Duration
+	loggedDoubt sync.Once
+
 	doubted, lost context.Context // each ends with its cause
 	doubt, lose   context.CancelCauseFunc
 	running       context.Context // ends with stop or the loss
@@ -36,7 +40,8 @@ type keeper struct {
 func (c *Client) keep(ctx context.Context, subject string, first leased, of *acquisition) *keeper {
 	k := &keeper{client: c, subject: subject, lease: first.lease, expiry: first.expiry, renewal: leaseRenewal(first.lease)}
 	if of != nil {
-		k.hasGrant, k.renewal = true, of.renewal(first.lease)
+		k.of, k.hasGrant, k.renewal = of, of.kind != onceKind, of.renewal(first.lease)
+		k.heldSince = c.now()
 	}
 	k.doubted, k.doubt = context.WithCancelCause(ctx)
 	k.lost, k.lose = context.WithCancelCause(context.Background())
@@ -68,17 +73,32 @@ func (k *keeper) check() error {
 	if now >= k.expiry.deadline {
 		k.end(reason)
 	}
-	if k.lost.Err() != nil || now < k.expiry.doubtAt {
+	if k.isOverdue() {
+		reason = "it has reached its MaxHold"
+	}
+	if k.lost.Err() != nil || now < k.expiry.doubtAt && !k.isOverdue() {
 		return context.Cause(k.lost)
 	}
 	err := newError("grant-in-doubt", Unknown, "%s is in doubt: %s", k.subject, reason)
+	k.loggedDoubt.Do(func() { k.log(err) })
 	k.doubt(err)
 	return err
+}
+
+func (k *keeper) isOverdue() bool {
+	return k.of != nil && k.of.maxHold > 0 && k.client.now()-k.heldSince >= k.of.maxHold
+}
+
+func (k *keeper) log(err error) {
+	if k.of != nil && k.running.Err() == nil {
+		k.client.warn(details(err).Message)
+	}
 }
 
 // end records the loss, which is final.
 func (k *keeper) end(reason string) {
 	err := lostError(k.subject, reason)
+	k.log(err)
 	k.lose(err)
 	k.doubt(err)
 }

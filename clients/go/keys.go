@@ -22,14 +22,11 @@ type KeyValue struct {
 // A WriteOption is a condition or setting of [Client.Put] or [Client.Delete].
 type WriteOption func(*write)
 
-type write struct {
-	Request
-	guards []*Grant
-}
+type write struct{ Request }
 
 // IfHeld applies the write only while the cluster has this grant. Otherwise it fails with [ErrLost].
 func IfHeld(grant *Grant) WriteOption {
-	return func(w *write) { w.guards = append(w.guards, grant) }
+	return func(w *write) { w.IfHeld = append(w.IfHeld, grant) }
 }
 
 // IfRevision applies the write only if the key has this ModRevision, or for 0
@@ -104,22 +101,8 @@ func (c *Client) write(ctx context.Context, request Request, options []WriteOpti
 	for _, apply := range options {
 		apply(&w)
 	}
-	var guards []string
-	for _, grant := range w.guards {
-		if grant == nil || grant.of == nil {
-			return 0, invalid("IfHeld has no grant: give the one that the function has received")
-		}
-		guards = append(guards, grant.guard())
-	}
-	if guards != nil {
-		w.Header.Set("If-Lock", strings.Join(guards, ","))
-	}
 	var written struct{ Revision int64 }
 	err := c.doJSON(ctx, w.Request, &written)
-	// Among several guards, the renewals find the lost one.
-	if details(err).Code == "stale-token" && len(guards) == 1 && !w.guards[0].released.Load() {
-		w.guards[0].keeper.end("the cluster has refused a write with its token")
-	}
 	return written.Revision, err
 }
 

@@ -3,6 +3,7 @@ package lockstep
 import (
 	"context"
 	"iter"
+	"time"
 )
 
 // A Leader is the winner of an election. The zero value means that nobody leads.
@@ -13,6 +14,35 @@ type Leader struct {
 }
 
 func (i item) leader() Leader { return Leader{i.Owner, i.value(), i.Token} }
+
+const (
+	campaignPauseMax = 10 * time.Second
+	stableTerm       = 30 * time.Second
+)
+
+// Campaign calls [Client.WithLeadership] again after each term, until ctx ends or the client
+// is closed. It then returns nil. After a failed term it logs the error, and pauses for 0.1 s,
+// doubling up to 10 s. It returns an error that no retry solves, such as a missing permission.
+func (c *Client) Campaign(ctx context.Context, election string, work Work, options ...GrantOption) error {
+	ctx, cancel := c.whileOpen(ctx)
+	defer cancel()
+	for pause := retryPause; ; pause = min(2*pause, campaignPauseMax) {
+		a, start := &acquisition{kind: electionKind, name: election, fields: fields{}}, c.now()
+		err := c.hold(ctx, a, work, options)
+		if err != nil && ctx.Err() == nil {
+			if !a.hasRun && !isTemporary(err) {
+				return err
+			}
+			c.warn("the term has failed, and the campaign goes on", "election", election, "error", err)
+		}
+		if err == nil || c.now()-start >= stableTerm {
+			pause = retryPause
+		}
+		if !sleep(ctx, pause) {
+			return nil
+		}
+	}
+}
 
 // Leader returns the present leader of an election, or [ErrNotFound].
 func (c *Client) Leader(ctx context.Context, election string) (Leader, error) {

@@ -69,7 +69,7 @@ func (r *renewer) isIdle(now time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for k := range r.keepers {
-		if e := k.times(); now >= min(e.renewAt, e.doubtAt) || k.running.Err() != nil {
+		if e := k.times(); now >= min(e.renewAt, e.doubtAt) || k.isOverdue() || k.running.Err() != nil {
 			return false
 		}
 	}

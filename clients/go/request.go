@@ -7,9 +7,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -23,6 +25,7 @@ type Request struct {
 	Header http.Header
 	Body   any           // a []byte is sent as it is, and any other value as JSON
 	Wait   time.Duration // the "wait" of the request, by which the timeouts grow
+	IfHeld []*Grant      // guards a write, such as a transaction, as [IfHeld] does
 }
 
 // A Response is a node's response with a status below 400.
@@ -60,7 +63,32 @@ func (c *Client) Do(ctx context.Context, request Request) (*Response, error) {
 	request.Method = strings.ToUpper(cmp.Or(request.Method, "GET"))
 	ctx, cancel := c.whileOpen(ctx)
 	defer cancel()
-	return c.send(ctx, &call{Request: request, repeatable: keyless.MatchString(request.Method + " " + request.target())})
+	if err := request.addGuards(); err != nil {
+		return nil, err
+	}
+	response, err := c.send(ctx, &call{Request: request, repeatable: keyless.MatchString(request.Method + " " + request.target())})
+	// Among several guards, the renewals find the lost one.
+	if held := request.IfHeld; len(held) == 1 && details(err).Code == "stale-token" && !held[0].released.Load() {
+		held[0].keeper.end("the cluster has refused a write with its token")
+	}
+	return response, err
+}
+
+func (r *Request) addGuards() error {
+	guards := slices.Clone(r.Header.Values("If-Lock"))
+	for _, grant := range r.IfHeld {
+		if grant == nil || grant.of == nil {
+			return invalid("IfHeld has no grant: give the one that the function has received")
+		}
+		guards = append(guards, grant.guard())
+	}
+	if len(r.IfHeld) > 0 {
+		header := http.Header{} // The caller may use its own again.
+		maps.Copy(header, r.Header)
+		header.Set("If-Lock", strings.Join(guards, ","))
+		r.Header = header
+	}
+	return nil
 }
 
 func (c *Client) doJSON(ctx context.Context, request Request, result any) error {

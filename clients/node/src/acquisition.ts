@@ -1,7 +1,7 @@
 import { checkRange, checkTtl } from "./arguments.js";
 import type { Answer } from "./attempt.js";
-import { send } from "./call.js";
-import { duration } from "./encoding.js";
+import { send, type Request } from "./call.js";
+import { duration, escapeName } from "./encoding.js";
 import {
   hasCode,
   hasEnded,
@@ -22,6 +22,7 @@ import type { Grant, GrantOptions } from "./types.js";
 /** A poll is short, so that the client soon leaves a node that has become silent. */
 const POLL_MAX_MS = 5000;
 const RETRY_PAUSE_MS = 100;
+const HOLD_MAX_MS = 365 * 86_400_000;
 /** This many callers of one name wait in the cluster, and the others in the client. */
 const LINE_MAX = 16;
 /** A request can name this many grants of its caller. */
@@ -33,6 +34,8 @@ export class Acquisition {
   queued = false;
   readonly #leases: Leases;
   readonly #fields: object;
+  /** The options that older nodes must ignore. */
+  readonly #headers: Record<string, string | undefined>;
   readonly #end: number;
   #warned = false;
 
@@ -43,7 +46,18 @@ export class Acquisition {
     private readonly outer: Grant[],
   ) {
     this.#leases = new Leases(transport, checkTtl(options.ttlMs), { signal: options.signal });
-    this.#fields = { ...target.fields, owner: transport.settings.owner };
+    const { owner } = transport.settings;
+    const { maxHoldMs, waitMs } = options;
+    this.#fields = target.isClaim ? target.fields : { ...target.fields, owner };
+    this.#headers = {
+      "lockstep-job": target.job,
+      "lockstep-max-hold":
+        maxHoldMs === undefined
+          ? undefined
+          : duration(checkRange("maxHoldMs", maxHoldMs, 1, HOLD_MAX_MS)),
+      "lockstep-owner": target.isClaim ? escapeName(owner) : undefined,
+      "lockstep-waiting": waitMs === 0 ? undefined : "true",
+    };
     this.#end = transport.now() + checkRange("waitMs", options.waitMs ?? Infinity, 0, Infinity);
   }
 
@@ -52,26 +66,34 @@ export class Acquisition {
   }
 
   async acquire(): Promise<Lease> {
-    for (;;) {
+    for (let pause = RETRY_PAUSE_MS; ; pause = Math.min(2 * pause, POLL_MAX_MS)) {
       try {
         return await this.#confirm(await (this.queued ? this.#waitInLine() : this.#takeIfFree()));
       } catch (error) {
         if (!this.#leftMs) throw error;
-        if (hasCode(error, "lock-held")) this.queued = true;
+        // A period has no queue, so the client asks again.
+        if (hasCode(error, "period-running"))
+          await sleep(Math.min(this.#leftMs, jitter(pause)), this.options);
+        else if (hasCode(error, "lock-held")) this.queued = true;
         else if (isTemporary(error) || hasEnded(error)) await this.#pause(error);
         else throw error;
       }
     }
   }
 
-  abandon(lease: string): Promise<void> {
-    return this.#leases.abandon(this.queued ? leaseDeletion(lease) : this.target.release(lease));
+  abandon(lease: string, ending: Request = this.target.release(lease)): Promise<void> {
+    return this.#leases.abandon(
+      this.queued ? { ...leaseDeletion(lease), headers: ending.headers } : ending,
+    );
   }
 
   /** Needs only one request, and no permission for leases. */
   #takeIfFree(): Promise<Lease> {
-    return this.#leases.create(this.target.acquirePath, this.#fields, (id) =>
-      this.target.release(id),
+    return this.#leases.create(
+      this.target.acquirePath,
+      this.#fields,
+      (id) => this.target.release(id),
+      this.#headers,
     );
   }
 
@@ -153,16 +175,17 @@ export class Acquisition {
       const body = { ...this.#fields, lease, keep: true, wait };
       const request = ticket
         ? { method: "GET", path: target.path, query: { ticket, wait } }
-        : { method: "POST", path: target.acquirePath, body, headers: this.#deadlockHeaders() };
+        : { method: "POST", path: target.acquirePath, body, headers: this.#queueHeaders() };
       return await send(transport, { ...request, waitMs, signal: options.signal });
     } finally {
       slots?.give();
     }
   }
 
-  #deadlockHeaders() {
+  #queueHeaders() {
     const held = this.outer.slice(-HOLDING_MAX).map(({ lease, token }) => `${lease}:${token}`);
     return {
+      ...this.#headers,
       "lockstep-holding": held.join(",") || undefined,
       "lockstep-on-deadlock": this.options.failOnDeadlock ? "fail" : undefined,
     };

@@ -18,3 +18,11 @@ export function checkRange(name: string, value: unknown, min: number, max: numbe
 export function checkTtl(ttlMs = 15_000): number {
   return checkRange("ttlMs", ttlMs, 1000, 86_400_000);
 }
+
+export function checkPeriod(name: string, ms: unknown): number {
+  return Math.floor(checkRange(name, ms, 1000, 366 * 86_400_000));
+}
+
+export function checkWork(work: unknown): void {
+  if (typeof work !== "function") throw new TypeError("The work is missing. Give a function last.");
+}

@@ -54,6 +54,7 @@ export class Call {
     private readonly transport: Transport,
     private readonly request: Request,
   ) {
+    transport.followTestNode();
     this.#message = encode(request);
     this.#timeoutMs = request.limitMs ?? transport.settings.timeoutMs;
     this.#end = transport.now() + this.#timeoutMs + this.#message.waitMs;
@@ -179,6 +180,7 @@ export class Call {
 
   /** Ignores renewals and releases, because an overloaded node may serve nothing else. */
   #served(): void {
+    this.transport.logChangeOfNode(this.#route);
     if (!this.#message.isUpkeep) this.transport.outage.end();
   }
 

@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { checkOptions, checkRange, checkTtl } from "./arguments.js";
+import { checkOptions, checkPeriod, checkRange, checkTtl } from "./arguments.js";
 import { send } from "./call.js";
-import { escapeName, keyPath, readLeader, toBytes, type Item } from "./encoding.js";
+import { campaign } from "./campaign.js";
+import { duration, escapeName, keyPath, readLeader, toBytes, type Item } from "./encoding.js";
 import { ignoring, throwIfStopped } from "./errors.js";
 import { enclosingGrants, hold } from "./hold.js";
-import { keysOf } from "./keys.js";
+import { keysOf, write } from "./keys.js";
+import { runOnce } from "./once.js";
 import { KeptKey } from "./registration.js";
 import { readSettings } from "./settings.js";
 import { sleep } from "./signals.js";
@@ -13,7 +15,7 @@ import { Target } from "./target.js";
 import { Transport } from "./transport.js";
 import type * as api from "./types.js";
 
-const GRANT_OPTIONS = ["waitMs", "ttlMs", "signal", "failOnDeadlock"] as const;
+const GRANT_OPTIONS = ["waitMs", "ttlMs", "signal", "failOnDeadlock", "maxHoldMs"] as const;
 /** A stored answer would not renew, and /v1/cluster stores none. */
 const KEYLESS = /^\w+ \/v1\/(cluster\b|touch\/)|^POST [^?]*(:renew($|\?)|\?(.*&)?verb=renew)/;
 
@@ -40,9 +42,41 @@ export class Lockstep {
   withLock<T>(name: string, options: api.LockOptions, work: api.Work<T>): Promise<T>;
   async withLock<T>(name: string, ...rest: WithWork<api.LockOptions, T>): Promise<T> {
     const [options = {}, work] = rest.length === 1 ? [undefined, ...rest] : rest;
-    checkOptions(options, ["shared", ...GRANT_OPTIONS]);
-    const target = new Target("lock", name, { mode: options.shared ? "shared" : undefined });
+    checkOptions(options, ["shared", "job", ...GRANT_OPTIONS]);
+    const { shared, job = false } = options;
+    const header = typeof job === "boolean" ? String(job) : duration(checkPeriod("job", job));
+    const target = new Target(
+      "lock",
+      name,
+      { mode: shared ? "shared" : undefined },
+      job ? header : undefined,
+    );
     return hold(this.#transport, target, options, work);
+  }
+
+  /** Is like `withLock`, for up to 32 locks. It gets them all at once, and with one token. */
+  withLocks<T>(names: readonly string[], work: api.Work<T>): Promise<T>;
+  withLocks<T>(names: readonly string[], options: api.GrantOptions, work: api.Work<T>): Promise<T>;
+  async withLocks<T>(names: readonly string[], ...rest: WithWork<api.GrantOptions, T>): Promise<T> {
+    const [options = {}, work] = rest.length === 1 ? [undefined, ...rest] : rest;
+    checkOptions(options, [...GRANT_OPTIONS]);
+    if (typeof names === "string") throw new TypeError("The names are no array. Use withLock.");
+    const all = [...new Set(names)].sort();
+    const target = new Target("lock", all[0] ?? "", all.length > 1 ? { names: all } : {});
+    return hold(this.#transport, target, options, work);
+  }
+
+  /**
+   * Calls `work`, unless another client runs it or has done it in the present period. Returns
+   * whether it has. The period is done only if the work succeeds before its signal aborts.
+   */
+  async once(
+    name: string,
+    options: api.OnceOptions,
+    work: (claim: api.Claim) => unknown,
+  ): Promise<boolean> {
+    checkOptions(options, ["everyMs", "period", "waitMs", "ttlMs", "signal", "maxHoldMs"]);
+    return runOnce(this.#transport, name, options, work);
   }
 
   /** Is like `withLock`, for permits of a semaphore. */
@@ -60,6 +94,25 @@ export class Lockstep {
     checkOptions(options, ["value", ...GRANT_OPTIONS]);
     const target = new Target("election", name, { value: options.value });
     return hold(this.#transport, target, options, work);
+  }
+
+  /**
+   * Calls `withLeadership` again after each term, until `signal` aborts or the client closes. After
+   * a failed term it warns, and pauses for 0.1 s, doubling up to 10 s. It rejects only with an
+   * error that no retry solves, such as a missing permission.
+   */
+  async campaign(
+    name: string,
+    options: api.LeadershipOptions,
+    work: api.Work<unknown>,
+  ): Promise<void> {
+    checkOptions(options, ["value", ...GRANT_OPTIONS]);
+    return campaign(
+      this.#transport,
+      new Target("election", name, { value: options.value }),
+      options,
+      work,
+    );
   }
 
   /** Returns the present leader of an election, if there is one. */
@@ -131,7 +184,7 @@ export class Lockstep {
     path: string,
     options: api.RequestOptions = {},
   ): Promise<api.ApiResponse> {
-    checkOptions(options, ["query", "headers", "body", "waitMs", "signal"]);
+    checkOptions(options, ["query", "headers", "body", "waitMs", "signal", "ifHeld"]);
     checkRange("waitMs", options.waitMs ?? 0, 0, 86_400_000);
     method = method.toUpperCase();
     const line = `${method} ${path}`;
@@ -142,7 +195,7 @@ export class Lockstep {
     }
     const repeatable = KEYLESS.test(line) || options.query?.verb === "renew";
     const request = { ...options, method, path, repeatable };
-    const { status, headers, body, json } = await send(this.#transport, request);
+    const { status, headers, body, json } = await write(this.#transport, request, options);
     return { status, headers, body, json };
   }
 

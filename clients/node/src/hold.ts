@@ -1,9 +1,11 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isGeneratorObject } from "node:util/types";
 import { Acquisition } from "./acquisition.js";
+import { checkWork } from "./arguments.js";
 import { send } from "./call.js";
 import { amend, hasCode, hasEnded, LockstepError, lostError } from "./errors.js";
 import { Keeper } from "./keeper.js";
+import { describeResult } from "./result.js";
 import { onAbort, Scope } from "./signals.js";
 import type { Target } from "./target.js";
 import type { Transport } from "./transport.js";
@@ -56,7 +58,7 @@ async function acquireAndRun<T>(
   options: GrantOptions,
   work: Work<T>,
 ): Promise<T> {
-  if (typeof work !== "function") throw new TypeError("The work is missing. Give a function last.");
+  checkWork(work);
   const outer = (enclosing.getStore() ?? []).filter(isWorking);
   const own = enclosingGrants(transport);
   const scope = new Scope(options.signal, transport.closed);
@@ -68,22 +70,33 @@ async function acquireAndRun<T>(
       own.filter((grant) => grant.remainingMs > 0),
     );
     const lease = await acquisition.acquire();
-    const keeper = new Keeper(transport, target.subject, lease, target.renewal(lease.id), true);
+    const keeper = new Keeper(
+      transport,
+      target.subject,
+      lease,
+      target.renewal(lease.id),
+      !target.isClaim,
+    );
     onAbort(keeper.doubted, () => scope.abort(keeper.doubted.reason));
+    keeper.beginWork(options.maxHoldMs);
     const grant = newGrant(keeper, scope.signal, own);
     held.set(grant, { transport, keeper, guard: target.guard(lease), isWorking: true });
 
-    const [result] = await Promise.allSettled([
+    let [result] = await Promise.allSettled([
       enclosing.run([...outer, grant], () => run(work, grant)),
     ]);
     keeper.trouble(); // The work may have blocked the event loop beyond the deadline.
+    const report = describeResult(result, scope.signal, keeper.isOverdue);
+    // The work of a period may have returned early.
+    if (target.isClaim && scope.signal.aborted && result.status === "fulfilled")
+      result = { status: "rejected", reason: scope.signal.reason as unknown };
     keeper.stop();
     detailsOf(grant).isWorking = false;
     // This stops tasks that the work has not awaited.
     scope.abort(
       new LockstepError("work-ended", `${target.subject} ends, because its work has ended.`),
     );
-    const failure = await release(acquisition, grant);
+    const failure = await release(acquisition, grant, report);
     if (result.status === "rejected") {
       const cause: unknown = result.reason;
       // Only the work of a nested call can be finished.
@@ -144,17 +157,23 @@ function refuseLazyWork(result: unknown): void {
 }
 
 /** Returns the failure, because only a loss outranks an exception of the work. */
-async function release(acquisition: Acquisition, grant: Grant): Promise<LockstepError | undefined> {
+async function release(
+  acquisition: Acquisition,
+  grant: Grant,
+  report: string,
+): Promise<LockstepError | undefined> {
   const { transport, target } = acquisition;
+  const ending = target.ending(grant, report);
   try {
     grant.lost.throwIfAborted();
     const grantEnd = detailsOf(grant).keeper.lease.deadline;
-    await send(transport, { ...target.release(grant.lease), grantEnd });
+    await send(transport, { ...ending, grantEnd });
     if (acquisition.queued) await acquisition.abandon(grant.lease);
     return undefined;
   } catch (thrown) {
     const error = thrown as LockstepError;
-    await acquisition.abandon(grant.lease); // After a loss, the cluster may still count it as held.
+    // After a loss, the cluster may still count it as held.
+    await acquisition.abandon(grant.lease, ending);
     if (grant.lost.aborted) return error;
     if (!hasEnded(error)) {
       const message = `${target.subject} was not released after its function had run.`;

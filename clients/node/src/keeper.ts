@@ -2,6 +2,7 @@ import { AsyncResource } from "node:async_hooks";
 import type { Request } from "./call.js";
 import { hasEnded, LockstepError, lostError, messageOf } from "./errors.js";
 import type { Lease } from "./lease.js";
+import { onAbort } from "./signals.js";
 import type { Transport } from "./transport.js";
 
 /** The state of a lease or grant that the renewer renews. It reports doubt and loss. */
@@ -18,6 +19,7 @@ export class Keeper {
   #askedAt = 0;
   #renewing = false;
   #lastFailure = "";
+  #holdEnd = Infinity;
 
   constructor(
     private readonly transport: Transport,
@@ -27,6 +29,20 @@ export class Keeper {
     readonly hasGrant = false,
   ) {
     transport.renewer.add(this);
+  }
+
+  /** From now on, the client logs doubt and loss. After `maxHoldMs`, the doubt is final. */
+  beginWork(maxHoldMs = Infinity): void {
+    this.#holdEnd = this.transport.now() + maxHoldMs;
+    const { doubted, lost, transport } = this;
+    onAbort(lost, () => transport.settings.warn(messageOf(lost.reason)));
+    onAbort(doubted, () => {
+      if (!lost.aborted) transport.settings.warn(messageOf(doubted.reason));
+    });
+  }
+
+  get isOverdue(): boolean {
+    return this.transport.now() >= this.#holdEnd;
   }
 
   get remainingMs(): number {
@@ -42,8 +58,9 @@ export class Keeper {
     if (now >= this.lease.deadline) this.lose(reason);
     if (this.lost.aborted) return this.lost.reason as LockstepError;
     if (this.#running.signal.aborted) return lostError(this.subject, "its function has returned.");
-    if (now < this.lease.doubtAt) return undefined;
-    const doubt = new LockstepError("grant-in-doubt", `${this.subject} is in doubt: ${reason}`, {
+    if (now < this.lease.doubtAt && !this.isOverdue) return undefined;
+    const cause = this.isOverdue ? "it has reached its maxHoldMs." : reason;
+    const doubt = new LockstepError("grant-in-doubt", `${this.subject} is in doubt: ${cause}`, {
       outcome: "unknown",
     });
     this.#doubt.abort(doubt);

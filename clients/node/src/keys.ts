@@ -90,12 +90,14 @@ function checkConditions(options: WriteOptions): void {
   }
 }
 
-async function write(transport: Transport, request: Request, options: WriteOptions) {
+/** Sends a request with its guards and its condition. */
+export async function write(transport: Transport, request: Request, options: WriteOptions) {
   checkConditions(options);
   const { ifHeld = [], ifRevision, signal } = options;
   const guards = [ifHeld].flat().map(detailsOf);
-  const headers = { "if-lock": guards.map(({ guard }) => guard).join(",") || undefined };
-  const query = { ...request.query, if_revision: ifRevision };
+  const headers = { ...request.headers };
+  if (guards.length > 0) headers["if-lock"] = guards.map(({ guard }) => guard).join(",");
+  const query = { if_revision: ifRevision, ...request.query };
   try {
     return await send(transport, { ...request, query, headers, signal });
   } catch (error) {

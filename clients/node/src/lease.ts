@@ -67,9 +67,20 @@ export class Leases {
   ) {}
 
   /** The defaults create a lease without a grant. */
-  async create(path = "/v1/leases", fields = {}, ending = leaseDeletion): Promise<Lease> {
+  async create(
+    path = "/v1/leases",
+    fields = {},
+    ending = leaseDeletion,
+    headers = {},
+  ): Promise<Lease> {
     const body = { ...fields, ttl: duration(this.ttlMs) };
-    const creation = new Call(this.transport, { method: "POST", path, body, ...this.waiting });
+    const creation = new Call(this.transport, {
+      method: "POST",
+      path,
+      body,
+      headers,
+      ...this.waiting,
+    });
     try {
       return readLease(await creation.run());
     } catch (error) {

@@ -22,6 +22,8 @@ export interface Settings extends System {
   timeoutMs: number;
   owner: string;
   keepsOrder: boolean;
+  /** The endpoints come from the environment. */
+  isAmbient: boolean;
   warn: (message: string) => void;
 }
 
@@ -55,6 +57,7 @@ export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<Syste
     credentials: new Credentials(token, tokenFile, certificates),
     timeoutMs: checkRange("timeoutMs", options.timeoutMs ?? 10_000, 100, 86_400_000),
     owner,
+    isAmbient: options.endpoints === undefined,
     keepsOrder: keepOrder === "true",
     // An exception of the program's callback must end neither a renewal nor the process.
     warn: (message) =>
@@ -69,11 +72,16 @@ export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<Syste
   };
 }
 
+/** The endpoints of the test kit's nodes. They are global, because a test can load a module again. */
+export const testNodes = ((globalThis as Record<symbol, string[] | undefined>)[
+  Symbol.for("lockstep.testNodes")
+] ??= []);
+
 function emitWarning(message: string): void {
   process.emitWarning(message, "LockstepWarning");
 }
 
-function variable(name: string): string | undefined {
+export function variable(name: string): string | undefined {
   const value = process.env[name]?.trim();
   return value === "" ? undefined : value;
 }

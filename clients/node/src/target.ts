@@ -1,11 +1,12 @@
 import type { Request } from "./call.js";
 import { escapeName } from "./encoding.js";
-import type { Lease } from "./lease.js";
+import { leaseDeletion, leaseRenewal, type Lease } from "./lease.js";
 
 const WORDS = {
   lock: { acquire: "acquire", release: "release", noun: "The lock" },
   semaphore: { acquire: "acquire", release: "release", noun: "The permit of" },
   election: { acquire: "campaign", release: "resign", noun: "The leadership of" },
+  once: { acquire: "claim", release: "done", noun: "The claim of" },
 };
 
 /** The object of a grant. It builds the requests that concern the grant. */
@@ -13,25 +14,37 @@ export class Target {
   readonly subject: string;
   readonly path: string;
   readonly acquirePath: string;
+  readonly isClaim: boolean;
 
   constructor(
     private readonly kind: keyof typeof WORDS,
     private readonly name: string,
     readonly fields: Record<string, unknown>,
+    /** The value of Lockstep-Job. */
+    readonly job?: string,
   ) {
     if (!name) throw new TypeError("The name is empty. Give 1 to 1,024 bytes.");
-    this.path = `/v1/${kind}s/${escapeName(name)}`;
-    this.acquirePath = `${this.path}:${WORDS[kind].acquire}`;
+    this.isClaim = kind === "once";
+    this.path = `/v1/${kind}${this.isClaim ? "" : "s"}/${escapeName(name)}`;
+    this.acquirePath = fields.names ? "/v1/locks:acquire" : `${this.path}:${WORDS[kind].acquire}`;
     this.subject = `${WORDS[kind].noun} ${JSON.stringify(name)}`;
   }
 
   /** Renews the grant itself, because its lease can outlive a forced release. */
   renewal(lease: string): Request {
-    return this.#upkeep("renew", lease);
+    return this.isClaim ? leaseRenewal(lease) : this.#upkeep("renew", lease);
   }
 
   release(lease: string): Request {
+    if (this.isClaim) return { ...leaseDeletion(lease), repeatable: true, purpose: "upkeep" };
     return this.#upkeep(WORDS[this.kind].release, lease);
+  }
+
+  /** Ends the grant after its work. Only a success completes a period. */
+  ending({ lease, token }: { lease: string; token: bigint }, result: string): Request {
+    return this.isClaim && result === "success"
+      ? { ...this.#upkeep(WORDS.once.release, lease), body: { token } }
+      : { ...this.release(lease), headers: { "lockstep-result": result } };
   }
 
   /** Returns the value for If-Lock. An older node would ignore If-Leader, but it refuses a kind. */

@@ -4,8 +4,8 @@ import { Mover } from "./mover.js";
 import { Outage } from "./outage.js";
 import { Pool } from "./pool.js";
 import { Renewer } from "./renewer.js";
-import { Routes } from "./routes.js";
-import type { Settings } from "./settings.js";
+import { describeRoute, Routes, type Route } from "./routes.js";
+import { readSettings, testNodes, type Settings } from "./settings.js";
 import { Slots } from "./slots.js";
 
 const CALLS_MAX = 64;
@@ -14,9 +14,9 @@ const NEW_POLLS_MAX = 64;
 
 /** The state that all calls of one client share. */
 export class Transport {
-  readonly routes: Routes;
-  readonly cluster = new KnownCluster();
-  readonly pool: Pool;
+  routes: Routes;
+  cluster = new KnownCluster();
+  pool: Pool;
   readonly outage = new Outage();
   readonly mover: Mover = new Mover(this);
   readonly renewer: Renewer = new Renewer(this);
@@ -35,11 +35,34 @@ export class Transport {
   readonly #open = new AbortController();
   readonly closed: AbortSignal = this.#open.signal;
   #credentialsReadAt: number;
+  #lastRoute: Route | undefined;
 
-  constructor(readonly settings: Settings) {
+  #testNode: string | undefined;
+
+  constructor(public settings: Settings) {
     this.routes = new Routes(settings);
     this.pool = new Pool(settings.credentials);
     this.#credentialsReadAt = this.now();
+  }
+
+  /** Keeps a test away from the cluster of the developer's shell, for the rest of the client's life. */
+  followTestNode(): void {
+    const url = testNodes.at(-1);
+    if (!url || url === this.#testNode || !this.settings.isAmbient || this.closed.aborted) return;
+    const { endpoints, credentials } = readSettings({
+      endpoints: url,
+      certificates: "",
+      token: "",
+      tokenFile: "",
+    });
+    this.pool.close();
+    this.settings = { ...this.settings, endpoints, credentials };
+    [this.routes, this.pool, this.cluster] = [
+      new Routes(this.settings),
+      new Pool(credentials),
+      new KnownCluster(),
+    ];
+    [this.#testNode, this.#lastRoute] = [url, undefined];
   }
 
   now(): number {
@@ -54,6 +77,14 @@ export class Transport {
     } catch (error) {
       this.settings.warn(`The client keeps its last credentials. ${messageOf(error)}`);
     }
+  }
+
+  logChangeOfNode(served: Route): void {
+    // A late response says nothing about the next call.
+    if (served.endpoint !== this.routes.current.endpoint) return;
+    if (this.#lastRoute && this.#lastRoute.endpoint !== served.endpoint)
+      this.settings.warn(`The client now uses the node ${describeRoute(served)}.`);
+    this.#lastRoute = served;
   }
 
   close(): void {

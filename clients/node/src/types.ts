@@ -14,7 +14,7 @@ export interface ClientOptions {
   timeoutMs?: number;
   /** The name that others see for this client's grants. The default is PID@HOST. */
   owner?: string;
-  /** Gets the failures that no call throws. The default is `process.emitWarning`. */
+  /** Gets doubt, loss, changes of the node, and failures that no call throws. */
   onWarning?: (message: string) => void;
 }
 
@@ -32,11 +32,24 @@ export interface GrantOptions {
   waitMs?: number;
   /** Lets the cluster end the wait with `deadlock` if it is part of a cycle. */
   failOnDeadlock?: boolean;
+  /** After this time the grant is in doubt for good, so that the work stops: 1 ms to 365 days. */
+  maxHoldMs?: number;
 }
 
 export interface LockOptions extends GrantOptions {
   /** Shares the lock with other shared holders. */
   shared?: boolean;
+  /** Lets `lockstep jobs` list its runs. A number is the period, in ms, in which it must succeed. */
+  job?: boolean | number;
+}
+
+export interface OnceOptions extends Omit<GrantOptions, "failOnDeadlock"> {
+  /** The length of the periods, which count from 1970 in UTC: 1 s to 366 days. */
+  everyMs?: number;
+  /** Your own name for the period, in place of `everyMs`. */
+  period?: string;
+  /** Waits while another client runs the work, to take over if it fails. The default is 0. */
+  waitMs?: number;
 }
 
 export interface PermitOptions extends GrantOptions {
@@ -68,6 +81,11 @@ export interface Grant {
    * the clock, so it needs no event loop.
    */
   readonly check: () => void;
+}
+
+/** The grant for the work of one period. */
+export interface Claim extends Grant {
+  readonly period: string;
 }
 
 /** Runs under a grant. It must await everything that relies on the grant. */
@@ -150,6 +168,8 @@ export interface Keys {
 }
 
 export interface RequestOptions extends CallOptions {
+  /** Guards a write, such as a transaction, as in `kv.put`. */
+  ifHeld?: Grant | readonly Grant[];
   query?: Record<string, string | number | bigint | boolean | undefined>;
   headers?: Record<string, string | undefined>;
   /** Text and bytes are sent as they are, and any other value as JSON. */

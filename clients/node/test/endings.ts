@@ -6,13 +6,25 @@ import { Lockstep, LockstepError, type Grant } from "../src/index.js";
 const [form = "", ending, name = "", ttl] = process.argv.slice(2);
 const client = new Lockstep();
 const stop = new AbortController();
-const options = { ttlMs: Number(ttl) * 1000, signal: stop.signal };
+const options = {
+  ttlMs: Number(ttl) * 1000,
+  signal: stop.signal,
+  ...(ending === "max-hold" && { maxHoldMs: 3000 }),
+};
 let hasWorked = false;
 
 const forms: Record<string, () => Promise<unknown>> = {
   lock: () => client.withLock(name, options, work),
   semaphore: () => client.withPermit(name, { ...options, limit: 1 }, work),
   election: () => client.withLeadership(name, options, work),
+  "election.run": () => client.campaign(name, options, work),
+  // The client must not take an early return for a success.
+  once: () =>
+    client.once(name, { ...options, period: "p" }, (claim) =>
+      work(claim).catch((error: unknown) => {
+        if (!claim.signal.aborted) throw error;
+      }),
+    ),
   "lock.nested": () =>
     client.withLock(name, options, ({ signal }) =>
       client.withLock(`${name}/inner`, { signal, ttlMs: 3_600_000 }, work),
@@ -21,7 +33,10 @@ const forms: Record<string, () => Promise<unknown>> = {
 
 async function work(grant: Grant): Promise<void> {
   console.log(hasWorked ? "again" : "working");
-  if (hasWorked) return stop.abort();
+  if (hasWorked) {
+    stop.abort();
+    return;
+  }
   hasWorked = true;
   try {
     if (ending === "return") return;

@@ -136,3 +136,11 @@ def test_missing_server_is_reported_with_the_remedy(monkeypatch, tmp_path, varia
 def test_failed_start_shows_the_log():
     with pytest.raises(RuntimeError, match="--jurnal"):
         Node("--jurnal=file")
+
+
+def test_revoked_claim_cannot_write(lockstep_client, lockstep_faults):
+    claim = lockstep_client.once("a b+%", period="p")
+    lockstep_faults.revoke_claim("a b+%")
+    assert_stale(lockstep_client, claim)
+    with pytest.raises(RuntimeError, match="nobody holds the shard 1"):
+        lockstep_faults.revoke_shard("g", 1)

@@ -25,6 +25,7 @@ type Config struct {
 	TokenFile    string
 	Owner        string
 	KeepOrder    string
+	IsAmbient    bool // The endpoints come from the environment.
 	Timeout      time.Duration
 	Logger       *slog.Logger
 	Now          clock.Clock
@@ -36,6 +37,7 @@ func FromEnvironment() Config {
 	variable := func(name string) string { return trim(os.Getenv(name)) }
 	host, _ := os.Hostname() // The owner is only a label.
 	return Config{
+		IsAmbient:    true,
 		Endpoints:    cmp.Or(variable("LOCKSTEP_ENDPOINTS"), "127.0.0.1:8400,127.0.0.1:8401,127.0.0.1:8402"),
 		Certificates: variable("LOCKSTEP_CERTS"),
 		Token:        variable("LOCKSTEP_AUTH_TOKEN"),

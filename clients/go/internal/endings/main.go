@@ -34,6 +34,9 @@ var forms = map[string]func(context.Context) error{
 	},
 }
 
+// prepare adds the forms and options of later releases.
+var prepare = func() {}
+
 func main() {
 	ttl, err := time.ParseDuration(os.Args[4] + "s")
 	if err == nil {
@@ -43,6 +46,7 @@ func main() {
 		log.Fatal(err)
 	}
 	options = append(options, lockstep.TTL(ttl))
+	prepare()
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM)
 	go func() {

@@ -1,6 +1,7 @@
 """Acquires grants of every kind, at once or after a wait in the queue."""
 
 import math
+import random
 import threading
 import time
 from collections.abc import Callable
@@ -102,7 +103,9 @@ class Acquisition(Generic[G]):
         self._early_until = self._api.clock() + _POLL_MAX
         self._deadline = end + self._api.settings.timeout
         try:
-            acquired = self._wait_with_idle_lease(end) if wait else None
+            acquired = (
+                self._wait_with_idle_lease(end) if wait and self._target.kind != "once" else None
+            )
             return acquired or self._acquire_if_free(end, wait) or self._wait(end)
         except LockstepError as error:
             # The clean-up of an earlier attempt may still be open.
@@ -138,14 +141,22 @@ class Acquisition(Generic[G]):
     def _acquire_if_free(self, end: float, wait: float) -> Acquired | None:
         """Needs only one request, and no permission for leases. Returns None to wait."""
         request = self._target.acquisition(
-            {**self._fields, "ttl": self._ttl}, self._intent.headers()
+            {**self._fields, "ttl": self._ttl}, self._intent.headers(waits=wait > 0)
         )
+        pause = _RETRY_PAUSE
         while True:
             try:
                 response = self._create(request, self._target.release)
                 return self._hold(response, Expiry.of(response), None)
             except (BusyError, GrantLostError) as error:
-                if wait == 0:
+                left, is_claim = end - self._api.clock(), self._target.kind == "once"
+                if is_claim and left > 0 and error.code != "period-done":
+                    # A period has no queue, so the client asks again.
+                    self._leave()
+                    self._api.pause(min(left, random.uniform(pause / 2, pause)), self._cancelled)
+                    pause = min(2 * pause, _POLL_MAX)
+                    continue
+                if wait == 0 or is_claim:
                     error.message = f"{self._target.subject()} was not granted: {error.message}"
                     raise
                 if isinstance(error, BusyError):

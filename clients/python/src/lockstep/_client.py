@@ -10,10 +10,10 @@ from functools import partial
 from ._acquire import Acquisition
 from ._api import Api
 from ._election import Election
-from ._encoding import Data, Duration, Json, seconds, ttl_text
+from ._encoding import Data, Duration, Json, millis, seconds, ttl_text
 from ._grant import Grant, Target
 from ._ids import Ids
-from ._intent import Intent
+from ._intent import EVERY_MILLIS_MAX, Intent
 from ._keys import Keys
 from ._lease import Lease, take_lease
 from ._leases import Leases
@@ -80,6 +80,7 @@ class Client:
         cancel: threading.Event | None = None,
         max_hold: Duration | None = None,
         fail_on_deadlock: bool = False,
+        job: bool | Duration = False,
     ) -> Grant:
         """Acquires a lock, or several together. Raises BusyError when the wait is over.
 
@@ -90,12 +91,13 @@ class Client:
             cancel: ends the wait with CancelledError, and later sets `stop` of the grant.
             max_hold: after this time the grant is in doubt for good, so that the work stops.
             fail_on_deadlock: a wait in a deadlock may raise LockstepError with the code "deadlock".
+            job: `lockstep jobs` lists its runs. A duration is the period in which it must succeed.
         """
         names = tuple(dict.fromkeys((name, *more_names)))
         if shared and len(names) > 1:
             raise ValueError("Several locks cannot be shared. Acquire each one alone.")
         fields = {"mode": "shared" if shared else None}
-        intent = Intent(max_hold, fail_on_deadlock)
+        intent = Intent(max_hold, fail_on_deadlock, job)
         acquisition = self._acquisition(Target("lock", names), fields, intent, ttl, wait, cancel)
         return self._leases.acquire(acquisition.take)
 
@@ -213,20 +215,24 @@ class Client:
         period: str | None = None,
         ttl: Duration = 15,
         max_hold: Duration | None = None,
+        wait: Duration = 0,
     ) -> Claim:
         """Claims the work of a period. Raises BusyError if that work runs or is done.
 
         Args:
             every: the length of the periods, of which the first began on 1970-01-01 at 00:00 UTC.
             period: your own name for the period, in place of `every`.
+            wait: the longest time to wait while another client runs it, to take over if that fails.
         """
         if every is not None and period is None:
             period = period_at(time.time(), every)
         elif every is not None or period is None:
             raise ValueError("Give either every or period.")
+        job = every if every and millis("every", every) <= EVERY_MILLIS_MAX else False
+        intent = Intent(max_hold, job=job, owner=self._api.settings.owner_name())
         claim, target = partial(Claim, period=period), Target("once", (name,))
         acquisition = Acquisition(
-            self._leases, claim, target, {"period": period}, ttl, intent=Intent(max_hold)
+            self._leases, claim, target, {"period": period}, ttl, wait, intent=intent
         )
         return self._leases.acquire(acquisition.take)
 

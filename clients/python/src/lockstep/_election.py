@@ -163,7 +163,11 @@ def _lead(work: Callable[[Leadership], object], leadership: Leadership) -> bool:
             timer.block_thread = threading.get_ident()
             leadership._enclose(is_block=False)
             finish_work(work(leadership))
+            leadership._work_ended(None)
             return timer.is_live() and not timer.was_doubted
+        except BaseException as error:
+            leadership._work_ended(error)
+            raise
         finally:
             with contextlib.suppress(LockstepError):
                 leadership.release()

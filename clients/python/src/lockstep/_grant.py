@@ -1,5 +1,6 @@
 """Grants: locks, permits, leaderships and claims."""
 
+import re
 import threading
 from collections.abc import Hashable
 from dataclasses import dataclass, replace
@@ -17,6 +18,8 @@ from ._request import Request
 from ._timer import GrantState, LeaseTimer
 
 Kind = Literal["lock", "semaphore", "election", "once", "shard"]
+
+_RESULT_MAX = len("failure;") + 64
 
 # The collection, the verb that acquires, and the noun in messages.
 _WORDS: dict[Kind, tuple[str, str, str]] = {
@@ -122,6 +125,16 @@ class Grant(Held, Guard):
         Guard.__init__(self, acquired)
         self._first_end = threading.Lock()
         self._enclosure: Enclosure | None = None
+        self._result: dict[str, str] = {}
+
+    def _work_ended(self, error: BaseException | None) -> None:
+        if isinstance(error, SystemExit) and isinstance(error.code, int | None):
+            result = f"failure;exit status {error.code}" if error.code else "stopped;exit"
+        elif self.stop.is_set() or not isinstance(error, Exception | None):
+            result = f"stopped;{self._timer.stop_reason()}"
+        else:
+            result = "success" if error is None else f"failure;{type(error).__name__}"
+        self._result = {"Lockstep-Result": re.sub("[^ -~]", "?", result)[:_RESULT_MAX]}
 
     def _enclose(self, is_block: bool) -> None:
         self._end_enclosure()
@@ -160,7 +173,9 @@ class Grant(Held, Guard):
     def _send_release(self) -> None:
         """Makes the lease idle if the first attempt succeeds. Then no clean-up is needed."""
         api, lease, timer = self._leases.api, self._acquired.own_lease, self._timer
-        request = self._acquired.target.release(self._acquired.lease_id)
+        request = replace(
+            self._acquired.target.release(self._acquired.lease_id), headers=self._result
+        )
         if lease is None or not lease.is_reusable or timer.had_trouble():
             self._send_end(request)
             return

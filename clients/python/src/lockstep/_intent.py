@@ -1,4 +1,4 @@
-"""The headers that let the cluster find deadlocks and overdue holders. Older nodes ignore them."""
+"""The headers that let the cluster report deadlocks, holders and jobs. Older nodes ignore them."""
 
 import asyncio
 import contextvars
@@ -7,10 +7,11 @@ import threading
 from dataclasses import dataclass
 from types import FrameType
 
-from ._encoding import Duration, millis
+from ._encoding import Duration, escape, millis
 
 _HOLDING_MAX = 16
 _HOLD_MILLIS_MAX = 365 * 86_400_000
+EVERY_MILLIS_MAX = 366 * 86_400_000
 
 
 @dataclass(frozen=True)
@@ -19,20 +20,30 @@ class Intent:
 
     max_hold: Duration | None = None
     fail_on_deadlock: bool = False
+    job: bool | Duration = False
+    owner: str = ""
 
     def __post_init__(self) -> None:
         if self.max_hold is not None and not 0 < self.hold_millis() <= _HOLD_MILLIS_MAX:
             raise ValueError(f"max_hold is {self.max_hold}. Give 1 ms to 365 days, or None.")
+        if not (isinstance(self.job, bool) or 1000 <= millis("job", self.job) <= EVERY_MILLIS_MAX):
+            raise ValueError(f"job is {self.job}. Give True, or a period of 1 s to 366 days.")
 
     def hold_millis(self) -> int:
         return 0 if self.max_hold is None else millis("max_hold", self.max_hold)
 
-    def headers(self, holding: str = "") -> dict[str, str]:
+    def headers(self, holding: str = "", waits: bool = False) -> dict[str, str]:
         headers = {"Lockstep-Holding": holding} if holding else {}
         if self.max_hold is not None:
             headers["Lockstep-Max-Hold"] = f"{self.hold_millis()}ms"
         if self.fail_on_deadlock:
             headers["Lockstep-On-Deadlock"] = "fail"
+        if self.job:
+            headers["Lockstep-Job"] = "true" if self.job is True else f"{millis('job', self.job)}ms"
+        if self.owner:
+            headers["Lockstep-Owner"] = escape(self.owner)
+        if waits:
+            headers["Lockstep-Waiting"] = "true"
         return headers
 
 

@@ -100,6 +100,7 @@ class Held(ABC):
     ) -> None:
         try:
             try:
+                self._work_ended(error)
                 if error is None:
                     self._finish()
                 else:
@@ -121,6 +122,9 @@ class Held(ABC):
 
     def _enclose(self, is_block: bool) -> None:  # noqa: B027 Nobody waits for a lease.
         """Records that the caller keeps it while it waits for other grants."""
+
+    def _work_ended(self, error: BaseException | None) -> None:  # noqa: B027 A lease has no result.
+        """Records the result that the release reports."""
 
     def _finish(self) -> None:
         """Ends a `with` block that has raised no exception."""

@@ -36,6 +36,7 @@ class Settings:
     owner: str | None
     clock: Clock = field(default_factory=system_clock)
     keeps_order: bool = False
+    is_ambient: bool = False
 
     def owner_name(self) -> str:
         return self.owner or f"{os.getpid()}@{socket.gethostname()}"
@@ -72,7 +73,15 @@ def read_settings(
     if keep_order not in ("true", "false"):
         raise ValueError(f"LOCKSTEP_KEEP_ORDER is {keep_order!r}. Give true or false.")
     source = _token(token, token_file, environment)
-    return Settings(nodes, tls, source, timeout, owner, keeps_order=keep_order == "true")
+    return Settings(
+        nodes,
+        tls,
+        source,
+        timeout,
+        owner,
+        keeps_order=keep_order == "true",
+        is_ambient=endpoints is None,
+    )
 
 
 def _choose(

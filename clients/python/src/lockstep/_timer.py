@@ -126,6 +126,12 @@ class LeaseTimer:
         if state is GrantState.RELEASED:
             raise self.released_error()
 
+    def stop_reason(self) -> str:
+        """Returns the cause of a stop, as a result names it."""
+        if self._has_reached_limit:
+            return "max-hold"
+        return "closed" if self._is_closing else "doubt" if self.was_doubted else "cancelled"
+
     def released_error(self) -> GrantLostError:
         return GrantLostError("grant-lost", f"{self.subject} was released.")
 
@@ -215,11 +221,12 @@ class LeaseTimer:
     def close(self) -> None:
         """A block is told to stop, and keeps its grant. Of other work, the end is unknown."""
         with self._lock:
+            if not self._is_closing:
+                self._remind_at = self.clock() + self.expiry.ttl
             self._is_closing = True
             if self.block_thread is None:
                 self.lose("the client was closed.")
             else:
-                self._remind_at = self.clock() + self.expiry.ttl
                 self._doubt()
 
     def release(self) -> GrantState:

@@ -2,6 +2,7 @@
 
 import math
 import time
+import weakref
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 
@@ -28,18 +29,24 @@ class Transport(ABC):
     """
 
     def __init__(self, settings: Settings) -> None:
-        self.settings = settings
         self.clock = settings.clock
         self.log = Log()
         self.closed = False
         self.written_at = -math.inf
+        self.connections = PerProcess(ConnectionPool)
+        self.use(settings)
+        if settings.is_ambient:
+            ambient_clients.add(self)
+
+    def use(self, settings: Settings) -> None:
+        """Sets the cluster. Only the test kit changes it."""
+        self.settings = settings
         self.cluster = KnownCluster()
         self.routes = Routes(settings.endpoints, self.log)
         self.outage = Outage(self.clock)
         self.leader = LeaderRoute(self.routes, self.clock, self.ask_if_leader)
         self.mover = Mover(settings, self.routes, self.try_move)
         self.credentials = CredentialSource(settings, self.log)
-        self.connections = PerProcess(ConnectionPool)
 
     @abstractmethod
     def ask_if_leader(self, route: Route) -> tuple[Route, str] | None:
@@ -77,3 +84,7 @@ class Transport(ABC):
     def close(self) -> None:
         self.closed = True
         self.connections.get().close()
+
+
+ambient_clients = weakref.WeakSet[Transport]()
+"""The clients whose endpoints come from the environment."""

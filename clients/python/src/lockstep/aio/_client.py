@@ -59,6 +59,7 @@ class Client:
         shared: bool = False,
         max_hold: Duration | None = None,
         fail_on_deadlock: bool = False,
+        job: bool | Duration = False,
     ) -> Opening[Grant]:
         """Acquires a lock, or several together. Raises BusyError when the wait is over."""
         lock = partial(
@@ -70,6 +71,7 @@ class Client:
             shared=shared,
             max_hold=max_hold,
             fail_on_deadlock=fail_on_deadlock,
+            job=job,
         )
         return acquire(self._threads, Grant, lock, Wait(wait, "lock", (name, *more_names)))
 
@@ -182,12 +184,19 @@ class Client:
         period: str | None = None,
         ttl: Duration = 15,
         max_hold: Duration | None = None,
+        wait: Duration = 0,
     ) -> Opening[Claim]:
         """Claims the work of a period. Raises BusyError if that work runs or is done."""
         function = partial(
-            self._blocking.once, name, every=every, period=period, ttl=ttl, max_hold=max_hold
+            self._blocking.once,
+            name,
+            every=every,
+            period=period,
+            ttl=ttl,
+            max_hold=max_hold,
+            wait=wait,
         )
-        return acquire(self._threads, Claim, function)
+        return acquire(self._threads, Claim, function, Wait(wait, "once", (name,)))
 
     def lease(
         self, ttl: Duration = 15, *, labels: Mapping[str, str] | None = None

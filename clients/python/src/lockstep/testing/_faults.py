@@ -7,6 +7,7 @@ from .._errors import BusyError, GrantLostError, LockstepError
 from .._grant import Grant, Target
 from .._request import Request
 from .._settings import read_settings
+from ._ambient import kit_endpoints
 from ._link import Link
 from ._node import Node
 
@@ -28,6 +29,8 @@ class Faults:
         self._links = (http, zookeeper)
         self.endpoint = self.etcd_endpoint = f"http://{http.address}"
         self.zookeeper_connect_string = zookeeper.address
+        self._control = node._control
+        kit_endpoints.add(self.endpoint)
 
     def connect(self) -> Client:
         """Returns a new client of `endpoint`, which the caller closes."""
@@ -56,6 +59,14 @@ class Faults:
     def revoke_leadership(self, name: str) -> None:
         """Removes the leader of an election. Raises RuntimeError if it has none."""
         self._revoke(Target("election", (name,)))
+
+    def revoke_claim(self, name: str) -> None:
+        """Ends the claims of a name of `once`. Raises RuntimeError if it has none."""
+        self._control.send("revoke-claim", name)
+
+    def revoke_shard(self, group: str, number: int) -> None:
+        """Ends the lease of a shard's worker. Raises RuntimeError if the shard has no owner."""
+        self._control.send("revoke-shard", group, str(number))
 
     def rival_holds(self, name: str) -> Grant:
         """Gives a lock to a client with the name `rival`, until its release or `reset`.

@@ -12,6 +12,8 @@ from pathlib import Path
 
 from .._client import Client
 from .._settings import read_settings
+from ._ambient import kit_endpoints
+from ._control import Control
 from ._server import find_server
 
 # The first start of an installation creates its class cache, or even builds a checkout.
@@ -28,7 +30,7 @@ class Node:
     """A cluster of one node, as a process with free loopback ports and temporary data.
 
     The constructor takes more options of `lockstep node`, but none for its id, addresses, data or
-    TLS. It returns when the node is ready, and raises RuntimeError if the node does not start.
+    TLS. It returns when the node has granted a lock, and raises RuntimeError if it does not start.
 
     Attributes:
         endpoint: the URL for clients.
@@ -44,8 +46,11 @@ class Node:
             with ExitStack() as cleanup:
                 self._folder = Path(tempfile.mkdtemp(prefix="lockstep-node"))
                 cleanup.callback(shutil.rmtree, self._folder, ignore_errors=True)
+                self._control = cleanup.enter_context(closing(Control()))
                 process = self._start([*addresses, *options], cleanup)
                 if _await_ready(process, client):
+                    self._take_lock()
+                    kit_endpoints.add(self.endpoint)
                     self._cleanup = cleanup.pop_all()
                     return
                 log = self.log()
@@ -59,6 +64,7 @@ class Node:
         command += ["node", "--id=n1", f"--data={self._folder / 'data'}", *options]
         # An older server would refuse the option, but ignores the variable.
         environment["LOCKSTEP_ZOOKEEPER"] = self.zookeeper_connect_string
+        environment["LOCKSTEP_TEST_CONTROL"] = str(self._control.port)
         with (self._folder / "log").open("wb") as log:
             node = subprocess.Popen(
                 command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log
@@ -71,6 +77,18 @@ class Node:
             # A forked child would keep the pipe open after the death of the tests.
             os.register_at_fork(after_in_child=reaper.stdin.close)
         return node
+
+    def _take_lock(self) -> None:
+        """On a busy machine, the first acquire of a cold node can outlast a test's timeout."""
+        with Client(read_settings({}, self.endpoint, timeout=_START_TIMEOUT)) as client:
+            client.lock("lockstep-test-kit", ttl=_START_TIMEOUT).release()
+
+    def clear(self) -> None:
+        """Deletes all keys, leases, grants, waiters, periods, jobs, groups and persistent znodes.
+
+        Clients stay connected, and lose their grants. Tokens, sequences and fences keep counting.
+        """
+        self._control.send("clear")
 
     def connect(self) -> Client:
         """Returns a new client, which the caller closes. It ignores the environment."""

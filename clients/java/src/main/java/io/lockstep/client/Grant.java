@@ -90,6 +90,12 @@ public interface Grant extends AutoCloseable {
   void onRenewed(Runnable listener);
 
   /**
+   * Sets the result that {@link #close} reports to the history and to the list of jobs. The client
+   * sets it itself where it calls the work. A shard has none.
+   */
+  default void setResult(WorkResult result) {}
+
+  /**
    * Stops the renewals and releases the grant, also on an interrupted thread. Further calls do
    * nothing. If no node responds in time, the client continues the release in the background.
    *

@@ -63,6 +63,18 @@ public interface LockBuilder {
     throw Defaults.unsupported(this, "whileHolding");
   }
 
+  /** Makes the lock a job, so that {@code lockstep jobs} lists its runs. */
+  @CheckReturnValue
+  default LockBuilder job() {
+    return this;
+  }
+
+  /** As {@link #job()}. The job is late if a whole period, 1 s to 366 days, has no success. */
+  @CheckReturnValue
+  default LockBuilder job(Duration every) {
+    return this;
+  }
+
   /** Shares the lock with other shared holders. Several locks together cannot be shared. */
   @CheckReturnValue
   LockBuilder shared();

@@ -169,7 +169,7 @@ public interface Lockstep extends AutoCloseable {
     private final Settings.Builder settings = Settings.builder();
     private boolean logging = true;
     private System.@Nullable Logger logger;
-    private Map<String, String> environment = System.getenv();
+    private @Nullable Map<String, String> environment;
 
     private Builder() {}
 
@@ -279,9 +279,13 @@ public interface Lockstep extends AutoCloseable {
     /** Checks the settings and reads the token file, but creates no client. */
     public ClientSettings settings() {
       if (!logging) {
-        return settings.withoutLogging().build(environment);
+        return complete(settings.withoutLogging());
       }
-      return (logger == null ? settings.logging() : settings.logging(logger)).build(environment);
+      return complete(logger == null ? settings.logging() : settings.logging(logger));
+    }
+
+    private Settings complete(Settings.Builder builder) {
+      return environment == null ? builder.buildForProcess() : builder.build(environment);
     }
 
     /** Creates the client. */

@@ -84,7 +84,7 @@ final class Link implements AutoCloseable {
     sockets.remove(socket);
   }
 
-  private static void closeQuietly(Closeable socket) {
+  static void closeQuietly(Closeable socket) {
     try {
       socket.close();
     } catch (IOException ignored) {

@@ -4,10 +4,13 @@ import io.lockstep.client.Lockstep;
 import java.lang.reflect.Executable;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Provides parameters of the types {@link Lockstep}, {@link LockstepFaults} and {@link
@@ -21,9 +24,10 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }
  * }</pre>
  *
- * <p>All tests of a run share one node, which starts at the first use. So give the keys and locks
- * of each test their own names, and do not close that node. A test that needs an empty node calls
- * {@link LockstepNode#start}.
+ * <p>All tests of a run share one node, which starts before the first of them. So give the keys and
+ * locks of each test their own names, and do not close that node. With {@link EmptyLockstep}, each
+ * test begins with an empty node. During the tests, {@link Lockstep#connect} reaches that node in
+ * place of LOCKSTEP_ENDPOINTS.
  *
  * <p>Each {@code Lockstep} parameter is a new client. The extension closes it after the test, or
  * after the class if a {@code BeforeAll} method or a constructor received it.
@@ -32,7 +36,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * of its {@code BeforeEach} methods. A constructor or {@code BeforeAll} method must have that
  * parameter beside its client.
  */
-public final class LockstepExtension implements ParameterResolver, AfterTestExecutionCallback {
+public final class LockstepExtension
+    implements ParameterResolver,
+        BeforeAllCallback,
+        BeforeEachCallback,
+        AfterTestExecutionCallback {
   private static final Namespace NAMESPACE = Namespace.create(LockstepExtension.class);
 
   /** JUnit calls this constructor. */
@@ -46,14 +54,7 @@ public final class LockstepExtension implements ParameterResolver, AfterTestExec
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    LockstepNode node =
-        (LockstepNode)
-            context
-                .getRoot()
-                .getStore(NAMESPACE)
-                .getOrComputeIfAbsent(
-                    LockstepNode.class, key -> new Resource(LockstepNode.start()), Resource.class)
-                .value;
+    LockstepNode node = node(context);
     context.getStore(NAMESPACE).put(node, new Resource(node::checkLog));
     if (parameter.getParameter().getType() == LockstepNode.class) {
       return node;
@@ -68,6 +69,34 @@ public final class LockstepExtension implements ParameterResolver, AfterTestExec
     Lockstep client = withFaults ? faults(node, context).connect() : node.connect();
     context.getStore(NAMESPACE).put(client, new Resource(client));
     return client;
+  }
+
+  private static LockstepNode node(ExtensionContext context) {
+    return (LockstepNode)
+        context
+            .getRoot()
+            .getStore(NAMESPACE)
+            .getOrComputeIfAbsent(
+                LockstepNode.class, key -> new Resource(LockstepNode.start()), Resource.class)
+            .value;
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    context
+        .getStore(NAMESPACE)
+        .getOrComputeIfAbsent(
+            AmbientNode.class,
+            key -> new Resource(new AmbientNode(node(context).endpoint()).open()));
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    beforeAll(context); // Only a method may have this extension.
+    if (context.getRequiredTestInstances().getAllInstances().stream()
+        .anyMatch(test -> AnnotationSupport.isAnnotated(test.getClass(), EmptyLockstep.class))) {
+      node(context).clear();
+    }
   }
 
   /** Ends the test's faults, so that its clients can clean up. */

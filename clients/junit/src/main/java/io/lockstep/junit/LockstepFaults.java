@@ -3,6 +3,7 @@ package io.lockstep.junit;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
 import io.lockstep.client.GrantLostException;
+import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import java.net.URI;
@@ -12,6 +13,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Makes the clients of one test lose their connection, a lock or an election. It is thread-safe.
@@ -25,11 +28,13 @@ public final class LockstepFaults implements AutoCloseable {
 
   private final LockstepNode node;
   private final Lockstep rival;
+  private final Supplier<String> lockPrefix;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final Queue<Grant> rivalGrants = new ConcurrentLinkedQueue<>();
   private volatile boolean cut;
 
-  LockstepFaults(LockstepNode node) {
+  LockstepFaults(LockstepNode node, Supplier<String> lockPrefix) {
+    this.lockPrefix = lockPrefix;
     this.node = node;
     this.rival = builder(node.endpoint()).owner("rival").build();
   }
@@ -81,7 +86,7 @@ public final class LockstepFaults implements AutoCloseable {
    * @throws IllegalStateException if the lock is free
    */
   public void revokeLock(String name) {
-    if (!force("locks", name)) {
+    if (!forceLock(name)) {
       throw new IllegalStateException(
           "nobody holds the lock '" + name + "': check the name, and wait for the grant first");
     }
@@ -100,6 +105,24 @@ public final class LockstepFaults implements AutoCloseable {
   }
 
   /**
+   * Ends the claims of a name of {@code once}, so that their periods are open again.
+   *
+   * @throws IllegalStateException if it has no claim
+   */
+  public void revokeClaim(String name) {
+    node.control.send("revoke-claim", name);
+  }
+
+  /**
+   * Ends the lease of a shard's worker. The worker loses all its shards, and joins again.
+   *
+   * @throws IllegalStateException if the shard has no owner
+   */
+  public void revokeShard(String group, int number) {
+    node.control.send("revoke-shard", group, String.valueOf(number));
+  }
+
+  /**
    * Gives a lock to a client with the name {@code rival}, until you close the grant or {@link
    * #reset}. The present holders lose the lock, and so does each waiter that gets it first.
    *
@@ -114,7 +137,7 @@ public final class LockstepFaults implements AutoCloseable {
         rivalGrants.add(grant.get());
         return grant.get();
       }
-      wait = force("locks", name) ? Duration.ZERO : PAUSE;
+      wait = forceLock(name) ? Duration.ZERO : PAUSE;
     }
     throw new IllegalStateException(
         "the lock '"
@@ -124,7 +147,8 @@ public final class LockstepFaults implements AutoCloseable {
 
   private Optional<Grant> tryAsRival(String name, Duration wait) {
     try {
-      return wait.isZero() ? rival.lock(name).tryAcquire() : rival.lock(name).tryAcquire(wait);
+      LockBuilder lock = rival.lock(name, withPrefix(name));
+      return wait.isZero() ? lock.tryAcquire() : lock.tryAcquire(wait);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while the rival waited for '" + name + "'", e);
@@ -153,6 +177,21 @@ public final class LockstepFaults implements AutoCloseable {
     } finally {
       links.values().forEach(Link::close);
     }
+  }
+
+  private boolean forceLock(String name) {
+    return Stream.of(name, withPrefix(name))
+        .distinct()
+        .map(each -> force("locks", each))
+        .toList()
+        .contains(true);
+  }
+
+  /**
+   * ShedLock and the lock registry add {@code lockstep.lock-prefix}, but the plain client does not.
+   */
+  private String withPrefix(String name) {
+    return name.startsWith(lockPrefix.get()) ? name : lockPrefix.get() + name;
   }
 
   /** Returns false if the object has no holder. */

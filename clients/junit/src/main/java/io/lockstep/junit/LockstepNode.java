@@ -2,7 +2,9 @@ package io.lockstep.junit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
+import io.lockstep.client.LockstepException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -51,12 +53,14 @@ public final class LockstepNode implements AutoCloseable {
   private final @Nullable String zooKeeper;
   private final Process process;
   private final Reaper reaper;
+  final Control control;
   private final Thread shutdownHook = new Thread(this::destroy, "lockstep-node-shutdown");
 
   private LockstepNode(@Nullable Path launcher, List<String> options) throws IOException {
     String client;
     String peer;
     InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+    control = new Control(loopback);
     try (ServerSocket first = new ServerSocket(0, 1, loopback);
         ServerSocket second = new ServerSocket(0, 1, loopback);
         ServerSocket third = new ServerSocket(0, 1, loopback)) {
@@ -70,6 +74,7 @@ public final class LockstepNode implements AutoCloseable {
     environment
         .keySet()
         .removeIf(name -> name.startsWith("LOCKSTEP_") && !INHERITED.contains(name));
+    environment.put("LOCKSTEP_TEST_CONTROL", String.valueOf(control.port()));
     environment.putIfAbsent("LOCKSTEP_HEAP", "256m");
     if (!stallThreshold.isEmpty()) {
       environment.put("LOCKSTEP_STALL_THRESHOLD", stallThreshold);
@@ -105,7 +110,7 @@ public final class LockstepNode implements AutoCloseable {
   }
 
   /**
-   * Starts a node and returns when it is ready.
+   * Starts a node and returns when it has granted a lock.
    *
    * @param options more options of {@code lockstep node}, such as {@code --quota-mib=16}, but not
    *     those for its id, addresses, data directory or TLS
@@ -122,7 +127,7 @@ public final class LockstepNode implements AutoCloseable {
         throw new UncheckedIOException(
             "cannot run " + (launcher == null ? "the jar" : launcher), e);
       }
-      if (node.awaitReady()) {
+      if (node.awaitReady() && node.grantsLock()) {
         return node;
       }
       // Another process can take a free port before the node listens on it.
@@ -157,9 +162,18 @@ public final class LockstepNode implements AutoCloseable {
     return zooKeeper;
   }
 
+  /**
+   * Deletes all keys, leases, grants, waiters, periods, jobs, latches, groups and persistent
+   * znodes. Clients stay connected, and lose their grants. Tokens, sequences and fences keep
+   * counting.
+   */
+  public void clear() {
+    control.send("clear");
+  }
+
   /** Returns new controls for faults, with a link of their own. The caller closes them. */
   public LockstepFaults faults() {
-    return new LockstepFaults(this);
+    return new LockstepFaults(this, () -> "");
   }
 
   /** Returns a new client of this node, which the caller closes. It ignores the environment. */
@@ -227,6 +241,24 @@ public final class LockstepNode implements AutoCloseable {
     return false;
   }
 
+  /**
+   * On a busy machine, the first acquire of a cold node and client can outlast a test's timeout.
+   */
+  private boolean grantsLock() {
+    try (Lockstep client =
+        Lockstep.builder()
+            .environment(Map.of())
+            .withoutLogging()
+            .endpoints(endpoint)
+            .timeout(START_TIMEOUT)
+            .build()) {
+      client.lock("lockstep-test-kit").ttl(START_TIMEOUT).tryAcquire().ifPresent(Grant::close);
+      return true;
+    } catch (LockstepException e) {
+      return e.status() > 0; // The caller's options may forbid the lock.
+    }
+  }
+
   private boolean isReady() {
     try {
       HttpURLConnection probe =
@@ -248,6 +280,7 @@ public final class LockstepNode implements AutoCloseable {
     reaper.dismiss();
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly().onExit().join();
+    control.close();
     if (!Files.exists(directory)) {
       return;
     }

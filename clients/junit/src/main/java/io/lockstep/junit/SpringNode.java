@@ -9,7 +9,11 @@ import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.test.context.event.AfterTestClassEvent;
 import org.springframework.test.context.event.AfterTestExecutionEvent;
+import org.springframework.test.context.event.BeforeTestClassEvent;
+import org.springframework.test.context.event.BeforeTestMethodEvent;
 
 /** Implements {@link AutoConfigureLockstep}. Nothing else loads it, so Spring is optional. */
 final class SpringNode implements ContextCustomizerFactory {
@@ -29,13 +33,27 @@ final class SpringNode implements ContextCustomizerFactory {
       LockstepNode node = LockstepNode.start();
       beans.registerSingleton("lockstepNode", node);
       beans.registerDisposableBean("lockstepNode", node::close);
-      LockstepFaults faults = node.faults();
+      LockstepFaults faults =
+          new LockstepFaults(
+              node, () -> context.getEnvironment().getProperty("lockstep.lock-prefix", ""));
+      AmbientNode ambient = new AmbientNode(faults.endpoint()).open();
+      beans.registerDisposableBean("lockstepAmbientNode", ambient::close);
       beans.registerSingleton("lockstepFaults", faults);
       beans.registerDisposableBean("lockstepFaults", faults::close);
       context.addApplicationListener(
           event -> {
             if (event instanceof AfterTestExecutionEvent) {
               faults.reset();
+            } else if (event instanceof AfterTestClassEvent) {
+              ambient.close();
+            } else if (event instanceof BeforeTestClassEvent) {
+              ambient.open();
+            } else if (event instanceof BeforeTestMethodEvent before) {
+              ambient.open();
+              if (TestContextAnnotationUtils.hasAnnotation(
+                  before.getTestContext().getTestClass(), EmptyLockstep.class)) {
+                node.clear();
+              }
             }
           });
       // Spring closes its contexts in a shutdown hook, and the node's own would run beside it.

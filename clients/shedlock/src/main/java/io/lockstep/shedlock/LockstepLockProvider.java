@@ -1,9 +1,12 @@
 package io.lockstep.shedlock;
 
 import io.lockstep.client.FixedLock;
+import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -25,6 +28,7 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
 
   private final Lockstep client;
   private final String prefix;
+  private final Map<String, Duration> periods;
 
   /** Creates a provider that uses ShedLock's names unchanged. The caller closes the client. */
   public LockstepLockProvider(Lockstep client) {
@@ -33,8 +37,20 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
 
   /** Creates a provider that puts a prefix, such as {@code shop/}, before each lock's name. */
   public LockstepLockProvider(Lockstep client, String prefix) {
+    this(client, prefix, Map.of());
+  }
+
+  private LockstepLockProvider(Lockstep client, String prefix, Map<String, Duration> periods) {
+    this.periods = periods;
     this.client = client;
     this.prefix = prefix;
+  }
+
+  /** Returns a provider whose job of this name is late if a whole period passes without a run. */
+  public LockstepLockProvider withPeriod(String name, Duration every) {
+    Map<String, Duration> all = new HashMap<>(periods);
+    all.put(name, every);
+    return new LockstepLockProvider(client, prefix, all);
   }
 
   /**
@@ -47,8 +63,9 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     String name = configuration.getName();
     try {
-      return client
-          .lock(prefix + name)
+      LockBuilder builder = client.lock(prefix + name);
+      Duration every = periods.get(name);
+      return (every == null ? builder.job() : builder.job(every))
           .tryAcquireFor(ttl(configuration))
           .map(lock -> new JobLock(configuration, lock, JobLocks.register(name, lock)));
     } catch (LockstepException e) {

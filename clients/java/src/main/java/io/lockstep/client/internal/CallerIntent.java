@@ -1,7 +1,9 @@
 package io.lockstep.client.internal;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -10,11 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param holding LEASE:TOKEN for each grant that the caller keeps until its wait ends
  */
-record CallerIntent(List<String> holding, boolean failsOnDeadlock, @Nullable Duration maxHold) {
-  static final CallerIntent NONE = new CallerIntent(List.of(), false, null);
+record CallerIntent(
+    List<String> holding,
+    boolean failsOnDeadlock,
+    @Nullable Duration maxHold,
+    Map<String, String> headers) {
+  static final CallerIntent NONE = new CallerIntent(List.of(), false, null, Map.of());
 
   private static final int HOLDING_MAX = 16;
   private static final Duration HOLD_MAX = Duration.ofDays(365);
+  static final Duration EVERY_MAX = Duration.ofDays(366);
 
   CallerIntent whileHolding(String lease, long token) {
     if (!lease.matches("[0-9a-f]{17,31}") || token < 1) {
@@ -31,21 +38,47 @@ record CallerIntent(List<String> holding, boolean failsOnDeadlock, @Nullable Dur
     }
     List<String> all = Stream.concat(holding.stream(), more.stream()).toList();
     return new CallerIntent(
-        all.subList(Math.max(0, all.size() - HOLDING_MAX), all.size()), failsOnDeadlock, maxHold);
+        all.subList(Math.max(0, all.size() - HOLDING_MAX), all.size()),
+        failsOnDeadlock,
+        maxHold,
+        headers);
   }
 
   CallerIntent failingOnDeadlock() {
-    return new CallerIntent(holding, true, maxHold);
+    return new CallerIntent(holding, true, maxHold, headers);
   }
 
   CallerIntent withMaxHold(Duration time) {
     if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(HOLD_MAX) > 0) {
       throw new IllegalArgumentException("maxHold is " + time + ". Give 1 ms to 365 days.");
     }
-    return new CallerIntent(holding, failsOnDeadlock, time);
+    return new CallerIntent(holding, failsOnDeadlock, time, headers);
+  }
+
+  CallerIntent asJob(@Nullable Duration every) {
+    if (every != null && (every.getSeconds() < 1 || every.compareTo(EVERY_MAX) > 0)) {
+      throw new IllegalArgumentException("The period is " + every + ". Give 1 s to 366 days.");
+    }
+    return with("Lockstep-Job", every == null ? "true" : Request.duration(every));
+  }
+
+  CallerIntent withOwner(String owner) {
+    return with("Lockstep-Owner", Request.escape(owner));
+  }
+
+  /** Keeps a refusal out of the cluster's reports, because a wait follows it. */
+  CallerIntent waiting() {
+    return with("Lockstep-Waiting", "true");
+  }
+
+  private CallerIntent with(String header, String value) {
+    Map<String, String> all = new HashMap<>(headers);
+    all.put(header, value);
+    return new CallerIntent(holding, failsOnDeadlock, maxHold, all);
   }
 
   Request addToImmediate(Request request) {
+    headers.forEach(request::header);
     return maxHold == null
         ? request
         : request.header("Lockstep-Max-Hold", Request.duration(maxHold));

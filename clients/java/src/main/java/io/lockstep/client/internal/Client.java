@@ -83,13 +83,22 @@ public final class Client implements Lockstep {
     if (every.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException("The period is too short. Give at least 1 s.");
     }
-    GrantRequest request = GrantRequest.of(Kind.ONCE, List.of(name));
+    GrantRequest request =
+        claim(name)
+            .withIntent(
+                intent ->
+                    every.compareTo(CallerIntent.EVERY_MAX) > 0 ? intent : intent.asJob(every));
     return new OnceRequest(grants, request, () -> OnceRequest.periodAt(Instant.now(), every));
   }
 
   @Override
   public Once once(String name, String period) {
-    return new OnceRequest(grants, GrantRequest.of(Kind.ONCE, List.of(name)), () -> period);
+    return new OnceRequest(grants, claim(name), () -> period);
+  }
+
+  private GrantRequest claim(String name) {
+    return GrantRequest.of(Kind.ONCE, List.of(name))
+        .withIntent(intent -> intent.withOwner(grants.owner()));
   }
 
   @Override

@@ -134,7 +134,8 @@ final class GrantClient {
       }
       try {
         long left = end - api.settings().clock().nanos();
-        return acquireNow(request, Duration.ofNanos(Math.max(1, left)));
+        return acquireNow(
+            request.withIntent(CallerIntent::waiting), Duration.ofNanos(Math.max(1, left)));
       } catch (LockstepException e) {
         if (!waiter.continuesAfter(e)) {
           throw e;

@@ -49,6 +49,7 @@ final class GuardedTask<T extends @Nullable Object> {
       grant.leases.work.begin(grant, thread);
       grant.leases.api.threads.start(thread);
       interrupted = task.supervise(thread, grant);
+      grant.workEnded(interrupted, task.failure);
       task.doubted = grant.timer.wasDoubted();
     } finally {
       release(grant);

@@ -36,4 +36,11 @@ final class HeldClaim extends HeldGrant implements Claim {
       throw e;
     }
   }
+
+  @Override
+  void succeeded() {
+    if (!closed.get()) {
+      complete();
+    }
+  }
 }

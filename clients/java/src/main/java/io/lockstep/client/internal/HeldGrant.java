@@ -4,8 +4,10 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import io.lockstep.client.WorkResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ public class HeldGrant extends Held implements Grant {
   final Cleanups cleanups;
   final LeaseClient leases;
   private final Acquired acquired;
+  private volatile @Nullable WorkResult result;
 
   HeldGrant(LeaseClient leases, Acquired acquired) {
     super(acquired.timer);
@@ -75,6 +78,30 @@ public class HeldGrant extends Held implements Grant {
   }
 
   @Override
+  public void setResult(WorkResult stated) {
+    result = Objects.requireNonNull(stated, "result");
+  }
+
+  /** Records the result of work that the client has called, unless the work has set its own. */
+  void workEnded(boolean interrupted, @Nullable Throwable failure) {
+    if (result != null && !result.equals(WorkResult.SUCCESS)) {
+      return;
+    }
+    timer.state(); // The process may have been paused.
+    if (timer.wasDoubted() || interrupted) {
+      result = WorkResult.stopped(timer.wasDoubted() ? timer.stopReason() : "cancelled");
+    } else if (failure != null) {
+      result = WorkResult.failure(failure.getClass().getSimpleName());
+    } else {
+      result = WorkResult.SUCCESS;
+      succeeded();
+    }
+  }
+
+  /** Runs after successful work, before the release. */
+  void succeeded() {}
+
+  @Override
   public void close() {
     if (closed.getAndSet(true)) {
       return;
@@ -82,7 +109,7 @@ public class HeldGrant extends Held implements Grant {
     WaiterLease lease = acquired.separateLease;
     if (timer.release() == State.LOST) {
       // The cluster may count the grant as held for a little longer than the client does.
-      cleanups.releaseOrLog(id.subject(), lease != null ? leaseDeletion() : id.release());
+      cleanups.releaseOrLog(id.subject(), lease != null ? leaseDeletion() : releaseRequest());
       throw timer.lostError();
     }
     cleanups.beginCall();
@@ -112,7 +139,7 @@ public class HeldGrant extends Held implements Grant {
 
   /** Returns whether the lease can serve another grant. */
   private boolean release(boolean forReuse) {
-    Supplier<Request> request = id::release;
+    Supplier<Request> request = this::releaseRequest;
     boolean maybeApplied = false;
     if (forReuse) {
       Clock clock = leases.api.settings().clock();
@@ -129,7 +156,7 @@ public class HeldGrant extends Held implements Grant {
         }
       }
       Duration rest = timeout.minusNanos(Math.min(clock.nanos() - start, timeout.toNanos() / 2));
-      request = () -> id.release().timeout(rest);
+      request = () -> releaseRequest().timeout(rest);
     }
     releaseWithoutKey(request, maybeApplied);
     return false;
@@ -143,7 +170,7 @@ public class HeldGrant extends Held implements Grant {
     Api api = leases.api;
     IdempotencyKeys.Key key = api.keys.take();
     try {
-      Request request = id.release().header("Idempotency-Key", key.header());
+      Request request = releaseRequest().header("Idempotency-Key", key.header());
       api.callUninterruptibly(
           request.retry(ApiRequest.Retry.NEVER).timeout(limit).attemptTimeout(limit).asCleanup());
     } finally {
@@ -176,7 +203,16 @@ public class HeldGrant extends Held implements Grant {
   }
 
   private Request leaseDeletion() {
-    return LeaseClient.deletion(id.lease());
+    return withResult(LeaseClient.deletion(id.lease()));
+  }
+
+  private Request releaseRequest() {
+    return withResult(id.release());
+  }
+
+  private Request withResult(Request request) {
+    WorkResult known = result;
+    return known == null ? request : request.header("Lockstep-Result", known.toString());
   }
 
   @Override

@@ -36,7 +36,8 @@ final class LeaseTimer {
   private State state = State.HELD;
   private long renewAt;
   private @Nullable Long holdEnd;
-  private @Nullable Long stopReminderAt;
+  private @Nullable Long closedAt;
+  private boolean remindedOfClose;
   private volatile boolean overdue;
   private boolean renewing;
   private long askedAt;
@@ -94,6 +95,11 @@ final class LeaseTimer {
       throw new GrantLostException(
           "grant-lost", Outcome.NOT_APPLIED, 0, subject + " was released.", null);
     }
+  }
+
+  /** The cause of the doubt, as a result names it. */
+  String stopReason() {
+    return overdue ? "max-hold" : stopping ? "closed" : "doubt";
   }
 
   String doubtReason() {
@@ -179,11 +185,12 @@ final class LeaseTimer {
     return readAt(
         now,
         () -> {
-          if (stopReminderAt != null && now - stopReminderAt >= 0 && isLive()) {
-            stopReminderAt = null;
+          if (closedAt != null && !remindedOfClose && now - closedAt >= expiry.ttl() && isLive()) {
+            remindedOfClose = true;
             log.warn(
                 subject
-                    + " is still held a ttl after the client was closed, because its work goes on."
+                    + " is still held a ttl after the client was closed,"
+                    + " because its work goes on."
                     + " Closing causes doubt, but no loss: end the work at an interrupt or in onDoubt,"
                     + " and not only in onLost.");
           }
@@ -272,7 +279,7 @@ final class LeaseTimer {
     stopping = true;
     change(
         () -> {
-          stopReminderAt = clock.nanos() + expiry.ttl();
+          closedAt = closedAt == null ? clock.nanos() : closedAt;
           markInDoubt();
         });
   }

@@ -35,6 +35,17 @@ record LockRequest(GrantClient grants, GrantRequest request) implements LockBuil
   }
 
   @Override
+  public LockBuilder job() {
+    return new LockRequest(grants, request.withIntent(intent -> intent.asJob(null)));
+  }
+
+  @Override
+  public LockBuilder job(Duration every) {
+    Objects.requireNonNull(every, "every");
+    return new LockRequest(grants, request.withIntent(intent -> intent.asJob(every)));
+  }
+
+  @Override
   public LockBuilder shared() {
     if (request.names().size() > 1) {
       throw new IllegalArgumentException("Several locks cannot be shared. Acquire each one alone.");

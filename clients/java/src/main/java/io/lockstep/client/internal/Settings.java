@@ -2,6 +2,8 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.ClientSettings;
 import io.lockstep.client.Lockstep;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param tokenSource gives the present token, if that can change
  * @param logger null if the client logs nothing
  * @param keepsOrder whether the client stays at its node when that asks it to move
+ * @param isAmbient whether the endpoints come from the environment of the process
  */
 public record Settings(
     List<String> endpoints,
@@ -38,8 +41,12 @@ public record Settings(
     Resolver resolver,
     Resources resources,
     System.@Nullable Logger logger,
-    boolean keepsOrder)
+    boolean keepsOrder,
+    boolean isAmbient)
     implements ClientSettings {
+  /** The system property in which the test kit names its node while a test uses it. */
+  private static final String TEST_NODE = "lockstep.testNode";
+
   private static final List<String> DEFAULT_ENDPOINTS =
       List.of("127.0.0.1:8400", "127.0.0.1:8401", "127.0.0.1:8402");
 
@@ -68,7 +75,8 @@ public record Settings(
         resolver,
         resources,
         logger,
-        keepsOrder);
+        keepsOrder,
+        false);
   }
 
   @Override
@@ -87,7 +95,8 @@ public record Settings(
         resolver,
         resources,
         logger,
-        keepsOrder);
+        keepsOrder,
+        false);
   }
 
   boolean usesTls() {
@@ -229,6 +238,18 @@ public record Settings(
 
     /** Validates the settings, and takes the missing ones from the environment variables. */
     public Settings build(Map<String, String> environment) {
+      return build(environment, false);
+    }
+
+    /** Takes the missing settings from the process, or during a test from the test kit. */
+    public Settings buildForProcess() {
+      String testNode = endpoints == null ? System.getProperty(TEST_NODE) : null;
+      return testNode == null
+          ? build(System.getenv(), endpoints == null)
+          : build(Map.of("LOCKSTEP_ENDPOINTS", testNode));
+    }
+
+    private Settings build(Map<String, String> environment, boolean isAmbient) {
       Path folder = certificates != null ? certificates : path(environment, "LOCKSTEP_CERTS");
       String secret = token;
       Path file = tokenFile;
@@ -255,7 +276,8 @@ public record Settings(
           resolver,
           resources,
           logger,
-          flag(environment, "LOCKSTEP_KEEP_ORDER"));
+          flag(environment, "LOCKSTEP_KEEP_ORDER"),
+          isAmbient);
     }
   }
 
@@ -342,5 +364,15 @@ public record Settings(
       throw new IllegalArgumentException(advice);
     }
     return scheme + "://" + uri.getRawAuthority();
+  }
+
+  /** Keeps a test away from the cluster of the developer's shell. */
+  void refuseDuringTest() {
+    if (isAmbient && System.getProperty(TEST_NODE) != null) {
+      String message =
+          "This client took its endpoints from the environment before the test node existed."
+              + " Create it inside the test, or give it the endpoint of LockstepFaults.";
+      throw LockstepException.of("not-the-test-node", Outcome.NOT_APPLIED, 0, message, null);
+    }
   }
 }

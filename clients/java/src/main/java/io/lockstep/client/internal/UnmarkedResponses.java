@@ -45,8 +45,9 @@ final class UnmarkedResponses {
           shape("GET /v1/users", "users", "more"),
           shape("(GET|PUT) /v1/users/.+", "user", "roles"),
           shape("POST /v1/users/.+:issue", "id", "token"),
+          shape("GET /v1/jobs/.+", "kind=once|lock", "runs"),
           shape("GET /readyz", "status=ok", "checks"),
-          shape("DELETE /v1/(latches|once|roles|shards|users|worker-ids)/.+", "deleted=\\d+"));
+          shape("DELETE /v1/(jobs|latches|once|roles|shards|users|worker-ids)/.+", "deleted=\\d+"));
 
   /** A proxy's own response can have the same body as these. They change nothing. */
   private static final String PAGES = "GET /(docs.*|openapi.json|livez|readyz)?";

@@ -78,6 +78,7 @@ final class EndingsMain {
       case "election.campaign" -> checkAndClose(election.campaign(WAIT));
       case "election.run" -> election.run(this::task);
       case "election.start" -> new Callbacks().campaign(election);
+      case "once.run" -> once.run(this::task);
       case "once.claim" -> {
         try (Claim claim = once.claim()) {
           work(claim, claim::check);

@@ -124,7 +124,7 @@ class GoAndNodeIT {
   /** With the suffix .git, Go asks only Git for the module, and Git may read only files. */
   @Test
   void newProjectRunsTheManualsExampleFromTheModuleInGit() throws Exception {
-    copyFirstExample("go-client.md", "go", "main.go");
+    copyFirstExample("reference/go-client.md", "go", "main.go");
     String script =
         """
         export GIT_CONFIG_GLOBAL=$PWD/gitconfig GOMODCACHE=$PWD/modules GOPRIVATE='*'
@@ -147,7 +147,7 @@ class GoAndNodeIT {
 
   @Test
   void newProjectRunsTheManualsExampleFromTheNpmPackage() throws Exception {
-    copyFirstExample("node-client.md", "js", "main.mjs");
+    copyFirstExample("reference/node-client.md", "js", "main.mjs");
     String script =
         """
         "$TOP/packaging/pack-node" .
@@ -165,8 +165,61 @@ class GoAndNodeIT {
     assertEquals("done", client.kv().get("jobs/last").orElseThrow().value().text());
   }
 
+  @Test
+  void newGoProjectRunsTheManualsTestsAndLeavesTheOtherNodeAlone() throws Exception {
+    copyFirstExample("how-to/test-your-service.md", "go", "backup_test.go");
+    String script =
+        """
+    cd project && go mod init example
+    module=$(go -C "$TOP/clients/go" list -m)
+    go mod edit -require "$module@v0.0.0" -replace "$module=$TOP/clients/go"
+    cat >> backup_test.go <<< 'var early, _ = lockstep.New()
+      func TestEarlyClientFails(t *testing.T) {
+        locksteptest.Start(t)
+        _, err := early.Put(t.Context(), "backup/last", nil)
+        if err.(*lockstep.Error).Code != "not-the-test-node" { t.Fatal(err) }
+      }'
+    """;
+    runTestsOfKit(Go.OLDEST.shell(folder), script, "go test -race -count=1");
+  }
+
+  @Test
+  void newNodeProjectRunsTheManualsTestsAndLeavesTheOtherNodeAlone() throws Exception {
+    copyFirstExample("how-to/test-your-service.md", "js", "backup.test.mjs");
+    String script =
+        """
+    "$TOP/packaging/pack-node" .
+    cd project && echo '{}' > package.json
+    npm install --offline --no-audit --no-update-notifier ../lockstep-client-*.tgz
+    """;
+    runTestsOfKit(NodeJs.OLDEST.shell(folder), script, "node --test backup.test.mjs");
+  }
+
+  /** Runs them with the installed server and with the jar. Each node must delete its data. */
+  private void runTestsOfKit(Shell shell, String setUp, String tests) throws Exception {
+    Path data = Files.createDirectory(folder.resolve("data"));
+    String script =
+        """
+    LOCKSTEP_HOME=$TOP %1$s
+    LOCKSTEP_JAR=$(ls -t "$TOP"/server-jar/target/lockstep-server-*[0-9].jar | head -n 1) %1$s
+    """
+            .formatted(tests);
+    try (LockstepNode other = LockstepNode.start();
+        Lockstep reader = other.connect()) {
+      long before = reader.kv().put("before", "");
+      shell
+          .with(
+              "LOCKSTEP_ENDPOINTS=" + other.endpoint(), "JDK_JAVA_OPTIONS=-Djava.io.tmpdir=" + data)
+          .run(setUp + script);
+      assertEquals(before + 1, reader.kv().put("after", ""));
+    }
+    Program.until(
+        "the end of the nodes",
+        () -> data.toFile().list((_, name) -> name.startsWith("lockstep-node")).length == 0);
+  }
+
   private void copyFirstExample(String page, String language, String file) throws IOException {
-    String text = Files.readString(Shell.TOP.resolve("docs/reference").resolve(page));
+    String text = Files.readString(Shell.TOP.resolve("docs").resolve(page));
     String example = text.split("```" + language + "\n", -1)[1].split("```", -1)[0];
     Files.writeString(Files.createDirectory(folder.resolve("project")).resolve(file), example);
   }

@@ -2,10 +2,12 @@ package io.lockstep.system.clients.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
 import io.lockstep.junit.AutoConfigureLockstep;
+import io.lockstep.junit.EmptyLockstep;
 import io.lockstep.junit.LockstepFaults;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.spring.boot.LockstepAutoConfiguration;
@@ -24,8 +26,13 @@ import org.springframework.test.context.TestContextManager;
 class AutoConfigureLockstepIT {
   @SpringBootTest(
       classes = LockstepAutoConfiguration.class,
-      properties = {"lockstep.endpoints=https://127.0.0.1:1", "lockstep.certs=missing"})
+      properties = {
+        "lockstep.endpoints=https://127.0.0.1:1",
+        "lockstep.certs=missing",
+        "lockstep.lock-prefix=shop/"
+      })
   @AutoConfigureLockstep
+  @EmptyLockstep
   @DirtiesContext
   static class Shop {
     @Autowired Lockstep client;
@@ -47,10 +54,17 @@ class AutoConfigureLockstepIT {
       shop.faults.cutOff();
       Program.until("doubt", () -> !grant.isHeld());
       shop.faults.rivalHolds("job");
+      try (Lockstep other = shop.node.connect()) {
+        assertEquals(1, other.lock("shop/job").status().holders().size());
+      }
 
       spring.afterTestExecution(shop, test.getTestMethod().orElseThrow(), null);
 
       shop.client.lock("job").tryAcquire().orElseThrow().close();
+      for (int i = 0; i < 2; i++) {
+        spring.beforeTestMethod(shop, test.getTestMethod().orElseThrow());
+        assertTrue(shop.client.once("job", "p").run(_ -> {}));
+      }
     } finally {
       spring.afterTestClass();
     }

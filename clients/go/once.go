@@ -1,0 +1,34 @@
+package lockstep
+
+import (
+	"context"
+	"strings"
+	"time"
+)
+
+const everyMax = 366 * 24 * time.Hour
+
+// Once calls work, unless another client runs it or has done it in the present period.
+// Periods count from 1970 in UTC. It reports whether it has called work.
+//
+// The period is done only if work returns nil before its context ends. With [MaxWait],
+// Once waits while another client runs the work, and takes over if that run fails.
+// The rest is as for [Client.WithLock].
+func (c *Client) Once(ctx context.Context, name string, every time.Duration, work Work, options ...GrantOption) (bool, error) {
+	if every < time.Second || every > everyMax {
+		return false, invalid("the period is %v: give 1 s to 366 days", every)
+	}
+	now := time.Now().UnixMilli()
+	start := time.UnixMilli(now - now%every.Milliseconds()).UTC().Format("2006-01-02T15:04:05.000Z")
+	return c.OnceFor(ctx, name, strings.Replace(start, ".000Z", "Z", 1), work, append([]GrantOption{Job(every)}, options...)...)
+}
+
+// OnceFor is like [Client.Once], for a period with a name of your own, such as a date.
+func (c *Client) OnceFor(ctx context.Context, name, period string, work Work, options ...GrantOption) (bool, error) {
+	a := &acquisition{kind: onceKind, name: name, fields: fields{"period": period}}
+	err := c.hold(ctx, a, work, options)
+	if code := details(err).Code; !a.hasRun && (code == "period-done" || code == "period-running" && a.wait <= 0) {
+		err = nil
+	}
+	return a.hasRun, err
+}
