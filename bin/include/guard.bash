@@ -71,12 +71,17 @@ last_id=  # the newest id at the last scan
 forks=    # the number of processes that the host had created at the last scan
 
 read_clock() {
-  read -r now _ < /proc/uptime
+  if [[ -e /proc/uptime ]]; then
+    read -r now _ < /proc/uptime
+  else # systemd's ProcSubset=pid hides it. The start time of a new process is on the same clock.
+    now=$(read -r -a fields < /proc/self/stat && echo "${fields[21]}") || exit
+  fi
   now=$((10#${now/./}))
 }
 
 count_forks() {
   local name
+  [[ -e /proc/stat ]] || { forks=$((forks + pid_max)); return; } # so each scan reads all processes
   while read -r name forks _ && [[ $name != processes ]]; do :; done < /proc/stat
 }
 
@@ -326,7 +331,7 @@ check_processes() {
   done
 }
 
-read -r pid_max < /proc/sys/kernel/pid_max || pid_max=4194304
+read -r pid_max 2> /dev/null < /proc/sys/kernel/pid_max || pid_max=4194304
 coproc deputy { cover_scans; }
 skip_older_processes
 exec 4> "$2" && hash grep sleep && scan 6000 || exit 1

@@ -27,6 +27,7 @@ import io.lockstep.cli.data.GetCommand;
 import io.lockstep.cli.data.GrantHistoryCommand;
 import io.lockstep.cli.data.HistoryCommand;
 import io.lockstep.cli.data.ImportCommand;
+import io.lockstep.cli.data.JobCommands;
 import io.lockstep.cli.data.LeaseGrantCommand;
 import io.lockstep.cli.data.LeaseListCommand;
 import io.lockstep.cli.data.LeaseRenewCommand;
@@ -101,6 +102,9 @@ final class Commands {
           command("locks history", GrantHistoryCommand.OfLock.class),
           command("locks top", LocksTopCommand.class),
           command("locks release", ReleaseCommand.OfLock.class),
+          command("jobs", JobCommands.ListAll.class),
+          command("jobs show", JobCommands.Show.class),
+          command("jobs forget", JobCommands.Forget.class),
           command("elections", ElectionsCommand.class),
           command("elections show", ShowCommand.OfElection.class),
           command("elections history", GrantHistoryCommand.OfElection.class),

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,7 +78,7 @@ class ConsolePictureIT {
       browser.resize(WIDTH);
       browser.preferColors("light");
       page.open(node.uri("/") + "#/locks?prefix=jobs/&since=" + start + "&until=" + Instant.now());
-      page.awaitText(".timeline", "cron@db1", "cron@db2", "cron@db3", "report@app1");
+      page.awaitText(".timeline", "/backup");
       assertEquals(1, page.count(".lane .expired"));
       assertEquals(1, page.count(".lane .forced"));
       if (WRITES) {
@@ -88,6 +89,74 @@ class ConsolePictureIT {
         Files.write(Path.of("target/timeline-narrow.png"), browser.screenshot());
       }
       assertEquals(List.of(), browser.takeFaults());
+    }
+  }
+
+  @Test
+  void listOfManyJobsHasThoseWithProblemsFirstAndFitsBothWidths() throws Exception {
+    try (LocalCluster cluster = LocalCluster.started(1, directory);
+        Browser browser = new Browser(directory)) {
+      TestNodeProcess node = cluster.leader();
+      run(node, "billing/invoices", "24h", "success;".repeat(16) + "failure;".repeat(3));
+      run(
+          node,
+          "backup/orders-db",
+          "1h",
+          "success;".repeat(8) + "failure;" + "success;".repeat(10) + "stopped");
+      run(node, "search/reindex", "1s", "success;".repeat(20));
+      run(node, "cache/warm-up", "1h", "success;".repeat(6) + "failure;" + "success;".repeat(13));
+      run(node, "mail/digest", "24h", "success;".repeat(12));
+      acquire(node, "mail/digest", "1@worker-7d9f8b6c5d-x2x4z", "");
+      for (int i = 5; i < 200; i++) {
+        run(node, "tenants/%03d/export".formatted(i), "24h", "success");
+      }
+      ConsolePage page = new ConsolePage(browser);
+      browser.preferColors("light");
+      for (int width : List.of(390, WIDTH)) {
+        browser.resize(width);
+        for (String view :
+            List.of(
+                "jobs/backup/orders-db",
+                "locks/backup/orders-db?since=1m",
+                "locks?since=1m",
+                "jobs")) {
+          page.open(node.uri("/") + "#/" + view);
+          page.await("document.querySelector('.runs i, .lane i') !== null");
+          page.await("document.documentElement.scrollWidth <= " + width);
+          Files.write(
+              Path.of("target", view.replaceAll("\\W", "-") + width + ".png"),
+              browser.screenshot());
+        }
+      }
+      page.awaitText("main", "200 jobs, 3 with problems");
+      page.awaitText("tbody tr:nth-child(3)", "search/reindex", "late");
+      if (WRITES) {
+        var picture = ImageIO.read(new ByteArrayInputStream(browser.screenshot()));
+        ImageIO.write(
+            picture.getSubimage(0, 0, WIDTH, 500), "png", Path.of("../docs/jobs.png").toFile());
+      }
+      assertEquals(List.of(), browser.takeFaults());
+    }
+  }
+
+  private static void run(TestNodeProcess node, String job, String every, String results) {
+    for (String result : Pattern.compile(";").splitAsStream(results).toList()) {
+      String owner = "{\"owner\":\"1@worker-7d9f8b6c5d-k%dq7w\"}".formatted(result.charAt(1) % 10);
+      String path = "/v1/locks/" + job;
+      var grant =
+          Http.send(
+              "POST", node.uri(path + ":acquire"), owner, Program.BOUND, "Lockstep-Job", every);
+      String token = "{\"token\":" + grant.json().get("token") + "}";
+      assertEquals(
+          200,
+          Http.send(
+                  "POST",
+                  node.uri(path + ":release"),
+                  token,
+                  Program.BOUND,
+                  "Lockstep-Result",
+                  result)
+              .status());
     }
   }
 

@@ -32,6 +32,11 @@ abstract class ChangeListCommand extends ClusterCommand {
   /** The table for the changes in a response. */
   abstract Table table(Json response, Times times);
 
+  /** The position before which the list ends; null for the present. */
+  @Nullable String end(Times times) {
+    return null;
+  }
+
   /** Writes further messages after the table. */
   void addNotes(Json response) {}
 
@@ -46,7 +51,7 @@ abstract class ChangeListCommand extends ClusterCommand {
     }
     Times times = Times.of(invocation());
     PastPoint start = since == null ? null : PastPoint.parse("--since", since, times);
-    Json response = Pages.readChanges(api(), () -> requestSince(start), limit);
+    Json response = Pages.readChanges(api(), () -> requestSince(start), end(times), limit);
     if (start != null) {
       start.refuseIfMeantAsTime(response);
     }

@@ -75,4 +75,10 @@ final class Fields {
     String start = text.substring(0, text.offsetByCodePoints(0, PREVIEW_LENGTH - 15));
     return start + "... (" + Text.size(value.size()) + ")";
   }
+
+  /** The result of a run, with its detail; empty if it has none. */
+  static String result(Json run) {
+    return run.text("result", "")
+        + (run.has("result_detail") ? ": " + run.text("result_detail") : "");
+  }
 }

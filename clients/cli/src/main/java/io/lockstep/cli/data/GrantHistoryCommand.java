@@ -7,6 +7,7 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,6 +20,12 @@ public abstract class GrantHistoryCommand extends ChangeListCommand {
 
   @Option(names = "--prefix", description = "List all names that start with NAME.")
   boolean prefix;
+
+  @Option(
+      names = "--until",
+      paramLabel = "WHEN",
+      description = "End the period at this point, in the same forms (default: now).")
+  @Nullable String until;
 
   @Mixin final StaleOption consistency = new StaleOption();
 
@@ -67,8 +74,18 @@ public abstract class GrantHistoryCommand extends ChangeListCommand {
   }
 
   @Override
+  final @Nullable String end(Times times) {
+    return until == null
+        ? null
+        : Pages.firstChangeAfter(api(), this::request, PastPoint.parse("--until", until, times))
+            .map(change -> change.number("revision") + ".0")
+            .orElse(null);
+  }
+
+  @Override
   final Table table(Json response, Times times) {
-    Table table = new Table("NAME", "OWNER", "TOKEN", "REQUESTED", "WAITED", "HELD", "END");
+    Table table =
+        new Table("NAME", "OWNER", "TOKEN", "REQUESTED", "WAITED", "HELD", "END", "RESULT");
     for (Json change : response.list("changes")) {
       boolean isHeld = change.text("type").equals("granted");
       long millis = change.number("waited_ms") + (isHeld ? 0 : change.number("held_ms", 0));
@@ -80,7 +97,8 @@ public abstract class GrantHistoryCommand extends ChangeListCommand {
           times.format(Instant.parse(change.text("time")).minusMillis(millis)),
           Fields.duration(change, "waited_ms"),
           Fields.duration(change, "held_ms"),
-          end + (change.has("reason") ? ": " + change.text("reason") : ""));
+          end + (change.has("reason") ? ": " + change.text("reason") : ""),
+          Fields.result(change));
     }
     return table;
   }

@@ -7,7 +7,7 @@ import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
-import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,14 +15,20 @@ import picocli.CommandLine.Option;
 
 /** {@code lockstep locks top}. */
 @Command(
-    description = "List the locks that have cost the most waiting time.",
+    description = "List the locks that have cost the most waiting time. Standbys come last.",
     footer = "Example: lockstep locks top --since 12h --prefix orders/")
 public final class LocksTopCommand extends ClusterCommand {
   @Option(
       names = "--since",
-      paramLabel = "DURATION",
-      description = "Count the waits of this last period (default 1h).")
-  Duration since = Duration.ofHours(1);
+      paramLabel = "WHEN",
+      description = "Count the waits after " + PastPoint.FORMS + " (default: 1h before the end).")
+  @Nullable String since;
+
+  @Option(
+      names = "--until",
+      paramLabel = "WHEN",
+      description = "End the period at this point, in the same forms (default: now).")
+  @Nullable String until;
 
   @Option(
       names = "--prefix",
@@ -46,7 +52,8 @@ public final class LocksTopCommand extends ClusterCommand {
     ApiRequest request =
         ApiRequest.get("/v1/lock-reports/top")
             .query("kind", semaphores ? "semaphore" : "lock")
-            .query("since_time", since)
+            .query("since_time", time("--since", since))
+            .query("until_time", time("--until", until))
             .query("prefix", prefix)
             .query("limit", limit);
     Json report = api().call(consistency.addTo(request)).json();
@@ -72,5 +79,24 @@ public final class LocksTopCommand extends ClusterCommand {
       output().note("very many names had waits, so the sums may be too low: give a --prefix");
     }
     return ExitStatus.OK;
+  }
+
+  /**
+   * The report takes only times, so a revision stands for the time of the next change of a lock.
+   */
+  private @Nullable Object time(String option, @Nullable String text) {
+    PastPoint point = text == null ? null : PastPoint.parse(option, text, Times.of(invocation()));
+    if (point == null || !(point.value() instanceof Long)) {
+      return point == null ? null : point.value();
+    }
+    Supplier<ApiRequest> changes =
+        () ->
+            consistency.addTo(
+                ApiRequest.get("/v1/changes/")
+                    .query("prefix", true)
+                    .query("kind", semaphores ? "semaphore" : "lock"));
+    return Pages.firstChangeAfter(api(), changes, point)
+        .map(change -> change.text("time"))
+        .orElse("1ms");
   }
 }

@@ -5,7 +5,9 @@ import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads all pages of a list of the HTTP API. */
 final class Pages {
@@ -18,10 +20,16 @@ final class Pages {
    * whose field {@code more} is true only if a further change exists.
    */
   static Json readChanges(HttpApi api, Supplier<ApiRequest> request, int limit) {
+    return readChanges(api, request, null, limit);
+  }
+
+  /** Begins after the position {@code after}, unless that is null. */
+  static Json readChanges(
+      HttpApi api, Supplier<ApiRequest> request, @Nullable String after, int limit) {
     List<Json> changes = new ArrayList<>();
     boolean complete = true;
     long hidden = 0;
-    String after = null;
+
     Json page;
     do {
       long wanted = Math.min(PAGE_MAX, limit + 1L - changes.size());
@@ -36,5 +44,13 @@ final class Pages {
         .put("more", changes.size() > limit)
         .put("hidden", page.has("hidden") ? hidden : null)
         .put("complete", complete);
+  }
+
+  /** The first change after a point, if there is one. */
+  static Optional<Json> firstChangeAfter(
+      HttpApi api, Supplier<ApiRequest> request, PastPoint point) {
+    Json page = readChanges(api, () -> point.addTo(request.get(), "since", "since_time"), 1);
+    point.refuseIfMeantAsTime(page);
+    return page.list("changes").stream().findFirst();
   }
 }

@@ -63,6 +63,13 @@ public abstract class ShowCommand extends AdminCommand {
       return ExitStatus.OK;
     }
     output().line("'" + name + "' " + summary(status) + ".");
+    if (status.has("refused")) {
+      output()
+          .line(
+              "It has refused "
+                  + Text.count(status.number("refused"), "attempt")
+                  + " since it was last free.");
+    }
     warnings.forEach(warning -> output().line(Color.YELLOW, warning));
     printHolders(status);
     printWaiters(status);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,6 +37,12 @@ abstract class GuardedCommand extends ClusterCommand {
           "The time after which the grant ends without a renewal: 2s to 24h (default 15s).")
   Duration ttl = Duration.ofSeconds(15);
 
+  @Option(
+      names = "--owner",
+      paramLabel = "TEXT",
+      description = "The name that others see as the holder (default: PID@HOST).")
+  @Nullable String ownerName;
+
   /** Checks the arguments before anything starts. */
   void validate() {
     int separator = arguments().indexOf("--");
@@ -52,6 +59,9 @@ abstract class GuardedCommand extends ClusterCommand {
   final Launcher prepare() throws IOException {
     validate();
     new Program(words, invocation().environment()).requireExecutable();
+    if (ownerName != null) {
+      setOwner(ownerName);
+    }
     if (System.getProperty("lockstep.runnableJar") != null) {
       output()
           .note(
@@ -60,7 +70,9 @@ abstract class GuardedCommand extends ClusterCommand {
       return new JvmLauncher(words);
     }
     ScriptLauncher launcher = ScriptLauncher.ofProcess();
-    setOwner(launcher.owner());
+    if (ownerName == null) {
+      setOwner(launcher.owner());
+    }
     return launcher;
   }
 }

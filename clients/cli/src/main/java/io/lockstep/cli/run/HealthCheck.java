@@ -79,4 +79,9 @@ final class HealthCheck implements Watchdog {
     }
     running = null;
   }
+
+  @Override
+  public String cause() {
+    return "check failed";
+  }
 }

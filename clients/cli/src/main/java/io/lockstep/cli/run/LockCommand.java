@@ -3,6 +3,7 @@ package io.lockstep.cli.run;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockBuilder;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,6 +24,15 @@ public final class LockCommand extends RunCommand<Grant> {
   @Option(names = "--shared", description = "Share the lock with other holders that give --shared.")
   boolean shared;
 
+  @Option(names = "--job", description = "Let 'lockstep jobs' list the runs under this lock.")
+  boolean job;
+
+  @Option(
+      names = "--every",
+      paramLabel = "DURATION",
+      description = "As --job. The job is late if a whole period of this length has no success.")
+  @Nullable Duration every;
+
   @Mixin final MaxHoldOption maxHold = new MaxHoldOption();
 
   @Option(names = "--fail-on-deadlock", description = FAIL_ON_DEADLOCK)
@@ -37,6 +47,7 @@ public final class LockCommand extends RunCommand<Grant> {
   Grant acquire() throws InterruptedException {
     LockBuilder lock = lockstep().lock(name).ttl(ttl);
     lock = shared ? lock.shared() : lock;
+    lock = every != null ? lock.job(every) : job ? lock.job() : lock;
     lock = maxHold.addTo(lock, LockBuilder::maxHold);
     lock = outerGrants().addTo(lock, LockBuilder::whileHolding);
     return (failOnDeadlock ? lock.failOnDeadlock() : lock).acquire(wait);

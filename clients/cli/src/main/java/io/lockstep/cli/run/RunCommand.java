@@ -120,6 +120,7 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
       status = supervisor.run(name, grant, ttl, outerGrants().variableInside(grant), watchdog);
     }
     String failure = supervisor.failure();
+    grant.setResult(supervisor.result(status));
     if (failure == null && status == ExitStatus.OK && !supervisor.wasInterrupted()) {
       succeeded(grant);
     }

@@ -30,7 +30,7 @@ final class ScriptGuard extends Guard {
   private final Process process;
   private final WatchedProcess watched;
   private final BufferedReader reports;
-  private final ProcFile uptime;
+  private final Uptime uptime;
 
   private ScriptGuard(
       String id, ScriptLauncher launcher, Map<String, String> scripts, Process process)
@@ -41,7 +41,7 @@ final class ScriptGuard extends Guard {
     this.process = process;
     this.watched = new WatchedProcess(process.pid());
     this.reports = process.inputReader(US_ASCII);
-    this.uptime = new ProcFile("/proc/uptime");
+    this.uptime = new Uptime();
   }
 
   /**
@@ -127,14 +127,9 @@ final class ScriptGuard extends Guard {
   @Override
   void setDeadline(Supplier<Duration> remaining, Duration ttl) throws IOException {
     // The clock comes first: a pause between the two readings then makes the deadline earlier.
-    long end = uptimeMillis() + remaining.get().toMillis();
+    long end = uptime.millis() + remaining.get().toMillis();
     long term = end - termMarginMillis(ttl);
     send("deadline " + term / 10 + " " + (end - KILL_MARGIN_MILLIS) / 10);
-  }
-
-  private long uptimeMillis() throws IOException {
-    String text = uptime.read();
-    return Long.parseLong(text.substring(0, text.indexOf(' ')).replace(".", "")) * 10;
   }
 
   @Override

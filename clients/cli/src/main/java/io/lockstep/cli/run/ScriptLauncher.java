@@ -201,6 +201,12 @@ final class ScriptLauncher extends Launcher {
 
   /** The owner of the grant, with the process id that the user knows and can signal. */
   String owner() throws IOException {
-    return process.pid() + "@" + Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).get(0);
+    Path file = Path.of("/proc/sys/kernel/hostname"); // systemd's ProcSubset=pid hides it.
+    try (var name =
+        Files.exists(file)
+            ? Files.newBufferedReader(file)
+            : new ProcessBuilder("uname", "-n").start().inputReader()) {
+      return process.pid() + "@" + name.readLine();
+    }
   }
 }

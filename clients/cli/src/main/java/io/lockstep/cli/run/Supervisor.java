@@ -4,6 +4,7 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Output;
 import io.lockstep.client.Grant;
+import io.lockstep.client.WorkResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -26,6 +27,7 @@ final class Supervisor {
   private boolean terminating;
   private Event.@Nullable Signal interruption;
   private @Nullable String failure;
+  private String stopCause = "doubt";
 
   /**
    * Prepares the supervision of a command that waits for its guard.
@@ -84,6 +86,7 @@ final class Supervisor {
     String reason = failure == null && !empty ? watchdog.check() : null;
     if (reason != null) {
       failure = "stopped the command and gave up " + subject + ", because " + reason;
+      stopCause = watchdog.cause();
       terminateLeftovers();
     }
   }
@@ -91,6 +94,18 @@ final class Supervisor {
   /** The reason for which the command was stopped, if the grant was not safe. */
   @Nullable String failure() {
     return failure;
+  }
+
+  /** The result of a command that has exited with this status. */
+  WorkResult result(int status) {
+    if (failure != null) {
+      return WorkResult.stopped(stopCause);
+    } else if (interruption != null) {
+      return WorkResult.stopped("SIG" + interruption.name());
+    }
+    return status == ExitStatus.OK
+        ? WorkResult.SUCCESS
+        : WorkResult.failure("exit status " + status);
   }
 
   /** Whether a signal has asked the command to end. It may then exit with 0 before it is done. */
@@ -130,8 +145,10 @@ final class Supervisor {
       fail("lost %s, and killed the command: it expired, or somebody released it by force");
     } else if (event instanceof Event.LauncherDied) {
       guard.kill();
+      stopCause = "killed";
       fail("was killed while it held %s, so the command was killed too");
     } else if (event instanceof Event.GuardDied) {
+      stopCause = "killed";
       fail("the guard process of %s has died, so the command was killed: run it again");
       killWithNewGuard();
     }

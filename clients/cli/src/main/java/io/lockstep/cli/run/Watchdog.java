@@ -12,6 +12,11 @@ interface Watchdog extends AutoCloseable {
    */
   @Nullable String check();
 
+  /** Names its cause in the result of a run. */
+  default String cause() {
+    return "max-hold";
+  }
+
   @Override
   default void close() {}
 }
