@@ -145,6 +145,12 @@
       <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.8</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Spring Boot's ApplicationContextRunner needs it. -->
     <dependency>
       <groupId>org.assertj</groupId>

@@ -1,0 +1,1 @@
+../../../../../../../examples/postgres/Billing.java
