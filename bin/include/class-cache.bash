@@ -13,10 +13,22 @@ cache=''           # the file
 cache_made_with='' # the text that CACHE.made-with must have
 cache_flags=()     # the options with which the JVM uses the cache; none if there is no valid one
 
+intact_cache='' # the file whose checksum this process has verified
 user_cache_folder=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/lockstep
 
 cache_record_matches() {
   [ -r "$cache.made-with" ] && [ "$(< "$cache.made-with")" = "$cache_made_with" ]
+}
+
+# The JVM aborts if it maps a damaged cache. CACHE.sum has the checksum.
+cache_is_intact() {
+  [[ $intact_cache == "$cache" ]] || [[ -r $cache && -r $cache.sum && $(cksum < "$cache") == "$(< "$cache.sum")" ]] || return 1
+  intact_cache=$cache
+}
+
+install_cache() { # install_cache NEW_FILE
+  sync "$1" || true
+  cksum < "$1" > "$cache.sum" && mv "$1" "$cache"
 }
 
 # Deletes the caches in the same folder whose installations were removed.
@@ -45,7 +57,7 @@ choose_server_cache() { # choose_server_cache JVM_FLAG...
 }
 
 server_cache_is_valid() { # server_cache_is_valid LOAD_SECONDS
-  [ -f "$cache" ] && cache_record_matches || return 1
+  [ -f "$cache" ] && cache_record_matches && cache_is_intact || return 1
   [ "$1" = 0 ] || [ -f "$cache.under-load" ] || return 1
   is_package && return
   local jar
@@ -83,6 +95,9 @@ can_create_server_cache() { # can_create_server_cache LOAD_SECONDS
   elif [ -n "$memory_limit" ] && ((memory_limit < needed)); then
     printf 'lockstep: creating the class cache needs %s MiB of memory, but the limit is %s MiB, so nodes may start more slowly. Run "%s prepare" once without the limit\n' \
       "$needed" "$memory_limit" "$home/bin/lockstep"
+  elif ((memory_available < needed)); then
+    printf 'lockstep: creating the class cache needs %s MiB of memory, but only %s MiB are available, so nodes may start more slowly\n' \
+      "$needed" "$memory_available"
   else
     return 0
   fi >&2
@@ -97,8 +112,7 @@ create_server_cache() { # create_server_cache LOAD_SECONDS TRAIN
   delete_unused_caches lockstep aot
   scratch=$(mktemp -d "$cache.new.XXXXXX")
   "$2" "$cache.new" "$scratch" "$1" > "$scratch/log" 2>&1 || rm -f "$cache.new"
-  if [ -f "$cache.new" ]; then
-    mv "$cache.new" "$cache"
+  if [ -f "$cache.new" ] && install_cache "$cache.new"; then
     [ "$1" = 0 ] || : > "$cache.under-load"
     printf '%s\n' "$cache_made_with" > "$cache.made-with"
   else
@@ -124,7 +138,9 @@ use_cli_cache() { # use_cli_cache TRAIN
   sums=$(printf '%s\n' "$cli_lib" "$java_file" | cksum - "$cli_lib"/*.jar)
   cache=$folder/cli-${sums%% *}.classes
   cache_made_with=$cli_lib$'\n'$java_release${sums#*$'\n'}
-  cache_record_matches || { [ -w "$folder" ] && (create_cli_cache "$1"); } || return 0
+  if ! cache_record_matches || { [ -f "$cache" ] && ! cache_is_intact; }; then
+    { [ -w "$folder" ] && (create_cli_cache "$1"); } || return 0
+  fi
   if [ -f "$cache" ] && ((java_version >= 25)); then
     cache_flags=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off)
   elif [ -f "$cache" ]; then
@@ -141,7 +157,7 @@ create_cli_cache() { # create_cli_cache TRAIN
   ((java_version < 25)) || output=-XX:AOTCacheOutput
   delete_unused_caches cli classes
   rm -f "$cache" "$cache".new*
-  "$1" "$output=$cache.new$$" < /dev/null > /dev/null 2>&1 && mv "$cache.new$$" "$cache" 2> /dev/null
+  "$1" "$output=$cache.new$$" < /dev/null > /dev/null 2>&1 && install_cache "$cache.new$$" 2> /dev/null
   rm -f "$cache".new*
   # Also after a failure, which each later command would otherwise repeat.
   { printf '%s\n' "$cache_made_with" > "$cache.made-with"; } 2> /dev/null

@@ -14,6 +14,7 @@ data_heap=''                 # estimate_data_heap sets it
 # read_memory sets these.
 memory_limit='' # the limit of this container or service; empty if it has none
 memory_size=''  # the smaller of that limit and the memory of the machine
+memory_available='' # the memory of the machine that no other process needs
 
 # choose_heap sets these.
 heap_flags=()  # the options for the JVM, which the user's own options must follow
@@ -65,9 +66,12 @@ read_memory() {
     lower_limit "$mount" "$mount${path#"${root%/}"}" "$file"
   done 2> /dev/null < /proc/self/mountinfo || true
   memory_size=${memory_limit:-$((1 << 40))}
-  if read -r name kibibytes _ 2> /dev/null < /proc/meminfo && [ "$name" = MemTotal: ]; then
-    ((memory_size <= kibibytes >> 10)) || memory_size=$((kibibytes >> 10))
-  fi
+  memory_available=$memory_size
+  while read -r name kibibytes _; do
+    [[ $name != MemTotal: ]] || ((memory_size <= kibibytes >> 10)) || memory_size=$((kibibytes >> 10))
+    # shellcheck disable=SC2034 # class-cache.bash uses it.
+    [[ $name != MemTotal: && $name != MemAvailable: ]] || memory_available=$((kibibytes >> 10))
+  done 2> /dev/null < /proc/meminfo || true
 }
 
 # Sets `heap_size` to WANTED, or to less if this many JVMs would not fit into the memory. Beside its heap,

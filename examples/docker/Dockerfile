@@ -1,13 +1,13 @@
 # The image of Lockstep. Build it in the folder of the unpacked lockstep-VERSION.tar.gz:
 #   tar -c bin lib native licenses LICENSE THIRD-PARTY.txt examples/docker/Dockerfile | docker build -t lockstep -f examples/docker/Dockerfile -
-FROM eclipse-temurin:25-jre
+FROM eclipse-temurin:25-jre-noble
 
-# The health check needs curl, and the Helm chart also needs openssl and tini.
+# The health check needs curl, and the Helm chart also needs openssl and tini. Any user of group 0 can write the volume.
 RUN apt-get update \
   && apt-get install -y --no-install-recommends curl openssl tini \
   && rm -rf /var/lib/apt/lists/* \
   && useradd --uid 10001 --user-group --home-dir /var/lib/lockstep --shell /usr/sbin/nologin lockstep \
-  && install -d -o 10001 -g 10001 -m 0750 /var/lib/lockstep
+  && install -d -o 10001 -g 0 -m 0770 /var/lib/lockstep
 
 COPY bin /opt/lockstep/bin
 COPY lib /opt/lockstep/lib
@@ -22,9 +22,11 @@ USER 10001:10001
 WORKDIR /var/lib/lockstep
 VOLUME /var/lib/lockstep
 EXPOSE 8400 8500
-# Works with and without TLS. A node that waits for the others is alive and must not be restarted.
+# A node writes its URL to this file. A container without a node, as for backups, is healthy while it runs.
+ENV LOCKSTEP_URL_FILE=/dev/shm/lockstep-url
+# A node that waits for the others is alive and must not be restarted.
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s \
-  CMD curl -fsk https://127.0.0.1:8400/livez || curl -fs http://127.0.0.1:8400/livez
+  CMD ! grep -qszx 'nod[e]' /proc/[0-9]*/cmdline || curl -fsgk --noproxy '*' "$(cat "$LOCKSTEP_URL_FILE")/livez"
 # The launcher executes the JVM in its place, so that SIGTERM reaches the node.
 ENTRYPOINT ["/opt/lockstep/bin/lockstep"]
 CMD ["help"]

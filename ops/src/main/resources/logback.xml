@@ -1,8 +1,10 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level %-10.10thread %logger{0} %msg%n%ex{short}</pattern>
+    <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
+      <layout class="io.lockstep.ops.node.JournalLayout">
+        <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level %-10.10thread %logger{0} %msg%n%ex{short}</pattern>
+      </layout>
     </encoder>
   </appender>
   <appender name="queue" class="io.lockstep.ops.node.LogQueue">

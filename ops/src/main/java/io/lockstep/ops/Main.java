@@ -17,6 +17,8 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.Libraries;
 import io.lockstep.ops.node.LogQueue;
 import io.lockstep.ops.rehearsal.RehearseCommand;
+import io.lockstep.ops.testkit.TemporaryNode;
+import io.lockstep.ops.testkit.TestControl;
 import io.lockstep.ops.up.UpCommand;
 import io.lockstep.settings.Secrets;
 import java.io.PrintWriter;
@@ -66,7 +68,9 @@ public final class Main {
     boolean node = arguments.length > 0 && arguments[0].equals("node");
     CommandLine program =
         node ? Libraries.initializeDuring(() -> program(List.of(NodeCommand.class))) : program();
-    int status = run(program, arguments, System.getenv());
+    boolean isTemporary =
+        node && arguments.length == 1 && System.getenv(TestControl.VARIABLE) != null;
+    int status = run(program, isTemporary ? TemporaryNode.arguments() : arguments, System.getenv());
     LogQueue.ofProcess().stop();
     System.exit(status);
   }

@@ -47,6 +47,8 @@ public final class Defaults implements IDefaultValueProvider {
           "LOCKSTEP_RUN",
           "LOCKSTEP_SHARD",
           "LOCKSTEP_SHARD_COUNT",
+          "LOCKSTEP_TEST_CONTROL",
+          "LOCKSTEP_URL_FILE",
           "LOCKSTEP_TIMEOUT",
           "LOCKSTEP_HEAP",
           "LOCKSTEP_HOME",

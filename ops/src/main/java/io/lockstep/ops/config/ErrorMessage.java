@@ -1,11 +1,14 @@
 package io.lockstep.ops.config;
 
+import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 import java.util.Map;
 
 /** Turns exceptions into messages for operators. */
@@ -32,7 +35,19 @@ public final class ErrorMessage {
 
   private static String what(FileSystemException failure) {
     return failure instanceof AccessDeniedException
-        ? "permission denied for user " + System.getProperty("user.name")
+        ? "permission denied for user " + user()
         : WORDS.getOrDefault(failure.getClass(), failure.getClass().getSimpleName());
+  }
+
+  /** The name of this process's user. In a container it may have only a number. */
+  public static String user() {
+    String name = System.getProperty("user.name");
+    try {
+      return name.equals("?")
+          ? Files.getAttribute(Path.of("/proc/self"), "unix:uid").toString()
+          : name;
+    } catch (IOException e) {
+      return name;
+    }
   }
 }

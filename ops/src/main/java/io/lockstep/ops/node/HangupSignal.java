@@ -2,6 +2,10 @@ package io.lockstep.ops.node;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -15,6 +19,8 @@ import org.slf4j.LoggerFactory;
 final class HangupSignal {
   private static final Logger LOG = LoggerFactory.getLogger(HangupSignal.class);
 
+  private static final int SIGHUP = 1;
+
   private HangupSignal() {}
 
   /** Runs {@code reload} at each SIGHUP, unless this process has a controlling terminal. */
@@ -23,11 +29,29 @@ final class HangupSignal {
       return;
     }
     try {
+      if (System.getenv("INVOCATION_ID") != null) {
+        stopIgnoring();
+      }
       ProcessSignals.handle("HUP", reload);
     } catch (ReflectiveOperationException unavailable) {
       LOG.warn(
           "SIGHUP stops this node, because its JVM cannot handle signals: {}",
           unavailable.toString());
+    }
+  }
+
+  /**
+   * Under systemd the launcher ignores the signal, and the JVM handles no ignored signal. A
+   * function without an effect takes its place, because the default would end the process.
+   */
+  private static void stopIgnoring() throws ReflectiveOperationException {
+    try {
+      MemorySegment harmless = Linker.nativeLinker().defaultLookup().findOrThrow("getpid");
+      CLibrary.find("signal", FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT, ValueLayout.ADDRESS))
+          .orElseThrow()
+          .invokeExact(SIGHUP, harmless);
+    } catch (Throwable e) {
+      throw new ReflectiveOperationException(e);
     }
   }
 

@@ -97,7 +97,7 @@ public final class LogQueue extends AsyncAppender {
             .daemon()
             .start(
                 () -> {
-                  out.println(line);
+                  out.println(JournalLayout.ofError(line));
                   out.flush();
                 });
     printing.join(Duration.ofSeconds(1));

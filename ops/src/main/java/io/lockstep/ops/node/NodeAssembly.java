@@ -53,8 +53,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the parts of a node. The order of the steps in {@link #assemble()} matters: each part may
- * use only parts that are ready.
+ * Starts the parts of a node. The order of the steps in {@link #assemble(ServiceStatus)} matters:
+ * each part may use only parts that are ready.
  */
 final class NodeAssembly {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
@@ -88,8 +88,8 @@ final class NodeAssembly {
   /**
    * Returns when the node is a member and answers clients. The node need not know a leader by then.
    */
-  static RunningNode assemble(NodeConfig config) throws StartupException {
-    return new NodeAssembly(config).assemble();
+  static RunningNode assemble(NodeConfig config, ServiceStatus service) throws StartupException {
+    return new NodeAssembly(config).assemble(service);
   }
 
   /**
@@ -105,7 +105,7 @@ final class NodeAssembly {
         .build();
   }
 
-  private RunningNode assemble() throws StartupException {
+  private RunningNode assemble(ServiceStatus service) throws StartupException {
     // 1. Lock the data directory, and answer clients that the node is starting.
     DataDirectory directory = NodeStorage.openDirectory(config, random);
     ThreadLoop log = new ThreadLoop("log", clock, this::fatal);
@@ -118,7 +118,9 @@ final class NodeAssembly {
     watchCertificates(checks);
     ClientPort port = new ClientPort(config, certificates, vertx, bootstrap::waiting);
     // 2. Become a member: join a cluster, or form it together with the other founders.
+    service.awaitsCluster(!directory.identity().hasCluster());
     PeerTransport transport = bootstrap.becomeMember();
+    service.awaitsCluster(false);
     NodeThreads threads =
         new NodeThreads(transport.eventLoop(), log, transfers, stalls, clock, this::fatal);
     Identity identity = directory.identity();
@@ -152,7 +154,16 @@ final class NodeAssembly {
     checks.signingKeys(keys, machine, config);
     stalls.start(http::describeRequestOn);
     return new RunningNode(
-        vertx, directory, transport, threads, raft, http, port.audit(), priority, checks);
+        vertx,
+        directory,
+        transport,
+        threads,
+        raft,
+        http,
+        coordinator,
+        port.audit(),
+        priority,
+        checks);
   }
 
   private Coordinator coordinator(

@@ -6,10 +6,14 @@ import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.StartupException;
+import io.lockstep.ops.testkit.TestControl;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.peer.RejectionReason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
@@ -32,6 +36,7 @@ public final class NodeProcess {
 
   private final NodeConfig config;
   private final CountDownLatch ended = new CountDownLatch(1);
+  private final ServiceStatus service = new ServiceStatus();
   private volatile @Nullable RunningNode running;
   private volatile boolean stopping;
 
@@ -42,10 +47,13 @@ public final class NodeProcess {
   /** Runs a node until SIGTERM or SIGINT, which may arrive during the start. */
   public static ExitCode run(NodeConfig config) throws StartupException, InterruptedException {
     NodeProcess process = new NodeProcess(config);
+    TestControl control = TestControl.connect(config, System.getenv(TestControl.VARIABLE));
     Thread stop = new Thread(process::stopAndWriteLog, "stop");
     Thread.setDefaultUncaughtExceptionHandler(process::printUncaught);
     Runtime.getRuntime().addShutdownHook(stop);
     HangupSignal.reloadUnlessAtTerminal(process::reload);
+    process.service.report(System.getenv("NOTIFY_SOCKET"));
+    writeUrlFile(config, System.getenv("LOCKSTEP_URL_FILE"));
     try {
       process.startUp();
     } catch (StartupException | RuntimeException failed) {
@@ -54,8 +62,27 @@ public final class NodeProcess {
       }
       // A signal is already stopping the process, so do not report the failed start.
     }
-    process.ended.await();
+    RunningNode parts = process.running;
+    if (control != null && parts != null) {
+      control.serve(parts.coordinator(), parts.vertx());
+    } else {
+      process.ended.await();
+    }
     return ExitCode.OK;
+  }
+
+  /** Tells the health check of a container where this node listens. */
+  private static void writeUrlFile(NodeConfig config, @Nullable String file) {
+    if (file != null && !file.isBlank()) {
+      try {
+        Files.writeString(
+            Path.of(file), (config.tls() == null ? "http://" : "https://") + config.client());
+      } catch (IOException e) {
+        LOG.warn(
+            "cannot write LOCKSTEP_URL_FILE, so the image's health check fails: {}",
+            ErrorMessage.of(e));
+      }
+    }
   }
 
   /** Removes the shutdown hook; false if it is running already. */
@@ -103,9 +130,11 @@ public final class NodeProcess {
       LOG.warn("use a node on {} only for development and tests: production needs Linux", system);
     }
     BackgroundPriority.lowerCompiler();
-    RunningNode parts = NodeAssembly.assemble(config);
+    RunningNode parts = NodeAssembly.assemble(config, service);
+    service.assembled(parts);
     running = parts;
     awaitReady(parts);
+    service.ready();
     if (!stopping) {
       RaftStatus status = parts.raft().status();
       LOG.info(
@@ -204,7 +233,7 @@ public final class NodeProcess {
       LOG.info("{} has stopped", config.id());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-    } catch (java.io.IOException failed) {
+    } catch (IOException failed) {
       LOG.warn("cannot close the data directory: {}", ErrorMessage.of(failed));
     } finally {
       parts.vertx().close();

@@ -5,6 +5,7 @@ import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.raft.node.RaftNode;
 import io.lockstep.raft.peer.PeerTransport;
 import io.lockstep.raft.storage.DataDirectory;
+import io.lockstep.service.Coordinator;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ record RunningNode(
     NodeThreads loops,
     RaftNode<AppliedResult> raft,
     HttpService http,
+    Coordinator coordinator,
     @Nullable AuditFile audit,
     StartupPriority priority,
     PeriodicChecks checks) {}

@@ -151,7 +151,7 @@ public final class StartCheck {
   private String disk() throws StartupException {
     Path directory = existingAncestor(config.data());
     if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-      String user = System.getProperty("user.name");
+      String user = ErrorMessage.user();
       throw new StartupException(
           ExitCode.DATA_REFUSED,
           directory + " is not a directory that " + user + " may write: check its owner and mode");

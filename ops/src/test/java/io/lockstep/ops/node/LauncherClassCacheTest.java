@@ -135,4 +135,29 @@ class LauncherClassCacheTest {
       assertTrue(other.output().contains("Preparing a fast start"), other.output());
     }
   }
+
+  @Test
+  void damagedClassCacheIsLeftOutUnderSystemdAndOtherwiseReplaced() throws Exception {
+    checkout.build();
+    checkout.launch(Map.of(), "prepare");
+    Files.writeString(checkout.resolve("ops/target/lockstep/lockstep.aot"), "--load 31\n");
+
+    String script = "INVOCATION_ID=1 SYSTEMD_EXEC_PID=$$ exec \"$0\" node";
+    Run service =
+        checkout.start(
+            List.of("bash", "-c", script, checkout.resolve("bin/lockstep").toString()), Map.of());
+
+    assertTrue(service.output().contains("no valid class cache"), service.output());
+    assertFalse(service.output().contains("-XX:AOTCache"), service.output());
+    assertTrue(checkout.launch(Map.of(), "node").output().contains("Preparing"));
+  }
+
+  @Test
+  void machineWithLittleAvailableMemoryTrainsNothing() throws Exception {
+    checkout.build();
+    checkout.writeSystemFile("proc/meminfo", "MemTotal: 4194304 kB\nMemAvailable: 524288 kB");
+    Run node = checkout.launch(Map.of(), "node");
+    assertTrue(node.output().contains("only 512 MiB are available"), node.output());
+    assertFalse(node.output().contains("Preparing"), node.output());
+  }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -52,8 +53,11 @@ class ImageIT {
       """
       ip link set lo up
       mount --bind -o ro root root
-      mount -t tmpfs -o "mode=0770,gid=${ID#*:}" volume root/var/lib/lockstep
-      exec %s setpriv --reuid "${ID%%:*}" --regid "${ID#*:}" --clear-groups tini -- bash -ec "$STEP"
+      volume=root/var/lib/lockstep
+      mount -t tmpfs -o "$(stat -c mode=%%a,uid=%%u,gid=%%g $volume)" volume $volume
+      mount -t tmpfs shm root/dev/shm
+      exec %s "$VARIABLE" "CHECK=$CHECK" \\
+        setpriv --reuid "${ID%%:*}" --regid "${ID#*:}" --clear-groups tini -- bash -ec "$STEP"
       """
           .formatted(ENTER);
 
@@ -76,7 +80,9 @@ class ImageIT {
         case "FROM" -> root.run(BASE);
         case "RUN" -> root.set("STEP", step[1]).run("exec unshare --mount bash -ec \"$RUN\"");
         case "COPY" -> copy(List.of(step[1].split(" ")));
-        case "USER", "WORKDIR", "VOLUME", "EXPOSE", "HEALTHCHECK", "ENTRYPOINT", "CMD" -> {}
+        case "ENV" -> root.set("VARIABLE", step[1]);
+        case "HEALTHCHECK" -> root.set("CHECK", step[1].replaceFirst(".* CMD ", ""));
+        case "USER", "WORKDIR", "VOLUME", "EXPOSE", "ENTRYPOINT", "CMD" -> {}
         default -> throw new AssertionError("this test cannot run " + line);
       }
     }
@@ -113,10 +119,34 @@ class ImageIT {
           lockstep node --id n1 --data data --tls n1 --client 127.0.0.1:8400 \\
             --peer 127.0.0.1:8500 --cluster n1=127.0.0.1:8500 &
           lockstep kv put color blue --certs n1 --endpoints localhost:8400 --timeout 3m
+          sh -c "$CHECK"
         } >&2
         lockstep lock first --certs n1 --endpoints localhost:8400 -- echo locked
         """;
     root.set("ID", id).set("STEP", script).set("CONTAINER", CONTAINER);
     assertEquals("locked\n", root.run("exec unshare --mount --net bash -ec \"$CONTAINER\""));
+  }
+
+  @Test
+  void healthCheckFollowsThePortOfAPlainNodeAndPassesWithoutANode() throws Exception {
+    String script =
+        """
+        cd /var/lib/lockstep
+        sh -c "$CHECK"
+        start='lockstep node --id n1 --client 0.0.0.0:9000 --peer 127.0.0.1:1500'
+        start+=' --cluster n1=127.0.0.1:1500 --data'
+        mkdir -m 0 closed
+        $start closed/data 2>&1 | grep -o 'user 12345'
+        $start data > log 2>&1 &
+        lockstep kv put color blue --endpoints 127.0.0.1:9000 --timeout 3m >&2
+        sh -c "$CHECK" >&2
+        grep 'speaks TLS' log || echo quiet
+        echo http://127.0.0.1:9001 > "$LOCKSTEP_URL_FILE"
+        sh -c "$CHECK" || echo unhealthy
+        """;
+    root.set("ID", "12345:0").set("STEP", script).set("CONTAINER", CONTAINER);
+    assertEquals(
+        "user 12345\nquiet\nunhealthy\n",
+        root.run("exec unshare --mount --net bash -ec \"$CONTAINER\""));
   }
 }
