@@ -29,7 +29,7 @@ jobs:
       - uses: ./.github/actions/tools
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports
           path: |

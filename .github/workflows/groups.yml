@@ -33,7 +33,7 @@ jobs:
       - uses: ./.github/actions/tools
       - run: .ci/run -Dtests.python=${{ matrix.python }} ${{ matrix.group }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ matrix.group }}-${{ matrix.python }}
           path: |

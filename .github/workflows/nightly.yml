@@ -36,7 +36,7 @@ jobs:
       - run: ${{ matrix.command }}
       # The simulator prints the command that repeats a failure. The fuzzers write files.
       - if: failure() && matrix.name == 'fuzzers'
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: fuzz-findings
           path: |

@@ -46,20 +46,43 @@ jobs:
             gpg --batch --import <<< "$GPG_PRIVATE_KEY"
             packaging/sign dist "$(gpg --list-secret-keys --with-colons | awk -F : '$1 == "fpr" && !seen++ { print $10 }')"
           fi
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist
           path: |
             dist
             !dist/maven
 
-  draft:
+  # No registry has got a file yet, so a failure here costs only the tag.
+  trial:
     needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {runner: ubuntu-24.04, steps: systemd}
+          - {runner: ubuntu-24.04, steps: image compose chart}
+          - {runner: ubuntu-24.04-arm, steps: image compose}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v8
+        with:
+          name: dist
+          path: dist
+      - name: Install the files, and take a lock
+        run: packaging/try-release dist ${{ matrix.steps }}
+
+  draft:
+    needs: trial
     runs-on: ubuntu-24.04
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: dist
           path: dist

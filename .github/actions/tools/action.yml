@@ -17,7 +17,7 @@ runs:
     # Some tests start the launcher without JAVA_HOME.
     - shell: bash
       run: ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
         generate-run-shell: false
