@@ -58,7 +58,7 @@ class KubernetesIT {
 
   /** Gives the API server only the role from the documentation. */
   private static void enforcePermissions() throws Exception {
-    String page = Files.readString(Path.of("../docs/how-to/run-kubernetes.md"));
+    String page = Files.readString(Path.of("../docs/how-to/replace-etcd-in-kubernetes.md"));
     Matcher role = Pattern.compile("(?m)^lockstep (role put kubernetes .*)").matcher(page);
     assertTrue(role.find());
     administer(role.group(1).replace("'", ""));
