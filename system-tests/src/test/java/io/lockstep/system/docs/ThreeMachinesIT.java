@@ -22,15 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands of the pages "Run a cluster on three machines", "Add, remove and replace
- * members" and "Back up and restore" verbatim. The first line of each block names the machine that
- * runs it.
+ * members", "Back up and restore" and "Restore a cluster" verbatim. The first line of each block
+ * names the machine that runs it.
  */
 @InGroup(Group.PACKAGING)
 class ThreeMachinesIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String RUN = "run-on-three-machines.md";
   private static final String REPLACE = "change-members.md";
-  private static final String RESTORE = "back-up-and-restore.md";
+  private static final String BACK_UP = "back-up-and-restore.md";
+  private static final String RESTORE = "restore.md";
   private static final String OWN = "own";
   private static final String EXPECTED = "#=> ";
   private static final String CURL =
@@ -102,7 +103,7 @@ class ThreeMachinesIT {
   /** Restores a backup on a new machine n1, and on n2 and n3, which still have their old data. */
   private void restore(Path directory, Path programs) throws IOException {
     Machine own = machines.get(OWN);
-    paste(RESTORE, "## Take a backup");
+    paste(BACK_UP, "## Take a backup");
     own.run(CURL + "-X PUT https://n2.example:8400/v1/kv/color -d lost");
     machines.get("n4").run("poweroff");
     start(machines.get("n1").host, directory, programs);
@@ -110,7 +111,7 @@ class ThreeMachinesIT {
     own.run("scp -r n1 root@n1.example:/etc/lockstep/tls");
     String configure = blocks(RUN, "## 3. Start the nodes").getFirst().script();
     machines.get("n1").run(configure.substring(0, configure.indexOf("sudo systemctl")));
-    paste(RESTORE, "## Restore");
+    paste(RESTORE, "");
     assertEquals("green", own.run(CURL + "https://n3.example:8400/v1/kv/color?raw"));
   }
 
@@ -120,7 +121,7 @@ class ThreeMachinesIT {
     own.run(CURL + "-X PUT https://n2.example:8400/v1/kv/color -d red");
     machines.get("n1").run("systemctl stop lockstep@n1");
     machines.get("n3").run("systemctl stop lockstep@n3");
-    paste(RESTORE, "## A majority is lost for good, and one member is left");
+    paste(BACK_UP, "## A majority is lost for good, and one member is left");
     assertEquals("red", own.run(CURL + "https://n3.example:8400/v1/kv/color?raw"));
   }
 
