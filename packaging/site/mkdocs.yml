@@ -9,7 +9,7 @@ extra:
   sources_url: !ENV SOURCES_URL
   mermaid: !ENV MERMAID
 
-hooks: [navigation.py, github_markdown.py, source_links.py, diagrams.py]
+hooks: [navigation.py, github_markdown.py, tabs.py, source_links.py, diagrams.py]
 
 validation:
   omitted_files: warn
@@ -23,7 +23,7 @@ theme:
   font: false
   icon:
     logo: material/lock
-  features: [content.code.copy, navigation.footer, search.highlight, toc.follow]
+  features: [content.code.copy, content.tabs.link, navigation.footer, search.highlight, toc.follow]
   palette:
     - {media: '(prefers-color-scheme: light)', scheme: default}
     - {media: '(prefers-color-scheme: dark)', scheme: slate}
@@ -44,6 +44,8 @@ markdown_extensions:
         - name: mermaid
           class: mermaid
           format: !!python/name:pymdownx.superfences.fence_code_format
+  - pymdownx.tabbed:
+      alternate_style: true
   - toc:
       permalink: true
       # The same anchors as on GitHub.

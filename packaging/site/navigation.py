@@ -1,11 +1,16 @@
-"""A hook of MkDocs that makes the navigation from the index, so that both list the same pages."""
+"""A hook of MkDocs that makes the navigation from the index, so that both list the same pages.
+
+The home page omits the index, because the navigation stands beside it.
+"""
 
 import re
 from pathlib import Path
 
 from mkdocs.config.defaults import MkDocsConfig
+from mkdocs.structure.pages import Page
 
 INDEX = "README.md"
+ALL_PAGES = "\n## All pages\n"
 ENTRY = re.compile(r"^- \[(.+?)\]\((\w[\w/-]*\.md)\)", re.MULTILINE)
 
 
@@ -24,7 +29,11 @@ def entries(text: str, docs: Path, folder: Path) -> list[dict[str, object]]:
 
 def on_config(config: MkDocsConfig) -> None:
     docs = Path(config.docs_dir)
-    config.nav = [{"All pages": INDEX}]
-    for section in (docs / INDEX).read_text("utf-8").split("\n## ")[1:]:
+    config.nav = [{"Home": INDEX}]
+    for section in (docs / INDEX).read_text("utf-8").split(ALL_PAGES)[1].split("\n### ")[1:]:
         heading, _, text = section.partition("\n")
         config.nav.append({heading: entries(text, docs, Path())})
+
+
+def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
+    return markdown.split(ALL_PAGES)[0] if page.file.src_uri == INDEX else markdown
