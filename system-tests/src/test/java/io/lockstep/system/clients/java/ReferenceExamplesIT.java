@@ -180,6 +180,8 @@ public class ReferenceExamplesIT {
               .filter(file -> file.toString().endsWith(".md"))
               // These examples are whole classes. InstallIT runs one in a project of its own.
               .filter(file -> !file.endsWith("test-your-service.md"))
+              // These examples run until a signal. TabbedExamplesIT runs them.
+              .filter(file -> !file.endsWith("elect-a-leader.md"))
               .sorted()
               .sorted(Comparator.comparing(page -> page.endsWith("java-client.md")))
               .toList();
