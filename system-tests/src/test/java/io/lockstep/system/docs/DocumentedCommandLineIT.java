@@ -42,7 +42,11 @@ class DocumentedCommandLineIT {
    *
    * @param expected fragments that its output must hold
    */
-  private record Step(String command, List<String> expected) {}
+  private record Step(String command, List<String> expected) {
+    boolean hasOpenHereDocument() {
+      return command.contains("<< 'END'") && !command.endsWith("\nEND");
+    }
+  }
 
   @InGroup(Group.VERIFY)
   @Test
@@ -220,6 +224,9 @@ class DocumentedCommandLineIT {
     for (String line : page.lines().toList()) {
       if (line.startsWith("```")) {
         inside = line.equals("```bash");
+      } else if (inside && !steps.isEmpty() && steps.getLast().hasOpenHereDocument()) {
+        Step open = steps.removeLast();
+        steps.add(new Step(open.command() + "\n" + line, open.expected()));
       } else if (inside && line.startsWith(EXPECTED)) {
         steps.getLast().expected().add(line.substring(EXPECTED.length()));
       } else if (inside && !line.isBlank()) {
