@@ -47,7 +47,8 @@ class ConsoleAccessTest extends ConsoleTestBase {
       users.mode(AuthMode.ENFORCE);
       open("keys");
       page.signIn(header);
-      page.awaitAll(".side nav a", "Overview", "Keys", "Changes", "Locks", "Leases", "Usage");
+      page.awaitAll(
+          ".side nav a", "Overview", "Keys", "Changes", "Locks", "Jobs", "Leases", "Usage");
       page.awaitAll(".entries a", "team1", "team2");
       for (String view :
           List.of(

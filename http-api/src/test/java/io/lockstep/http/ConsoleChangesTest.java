@@ -275,6 +275,8 @@ class ConsoleChangesTest extends ConsoleTestBase {
       assertFalse(page.text(".command").contains("--endpoints"));
       page.click("API");
       page.awaitText("#swagger-ui", "/v1/kv/");
+      // Swagger UI draws only the visible part of a long list.
+      page.await("!!document.querySelector(\"[data-path='/livez']\") || (scrollBy(0, 400), false)");
       page.check(".opblock-get [data-path='/livez']");
       page.check(".try-out__btn");
       page.click("Execute");

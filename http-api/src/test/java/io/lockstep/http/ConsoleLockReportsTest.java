@@ -18,6 +18,7 @@ class ConsoleLockReportsTest extends ConsoleTestBase {
           body,
           "Lockstep-Holding: " + grant.get("lease").asText() + ":" + grant.get("token"));
       page.awaitText("main", MARKUP + " holds l and waits for l");
+      page.awaitText("#health.warn", "Clients are in a deadlock");
       page.click("Details");
       page.awaitText(".timeline", MARKUP, "1 grant");
       assertFits("locks/l");

@@ -125,4 +125,17 @@ class LockMetersTest {
     }
     assertEquals(List.of("unstable"), problems());
   }
+
+  @Test
+  void refusedAttemptAndDeadlockThatTimesOutAreCounted() {
+    LockGranted grant = cluster.apply(LockGranted.class, request("jobs/a", "o"));
+    cluster.apply(TestMachine.acquireOwn("jobs/a", 5_000, 0));
+    cluster.apply(
+        TestMachine.acquireOwn("jobs/a", 5_000, 500).with(holding(false, List.of(grant))));
+    cluster.apply(new Command.BreakDeadlock(search(cluster).lasting().getFirst()));
+    cluster.after(1_000).tick();
+
+    assertEquals(1, value("lock_attempts_refused_total", JOBS));
+    assertEquals(1, value("lock_deadlocks_ended_total", JOBS));
+  }
 }

@@ -53,12 +53,14 @@ class ServiceIT {
 
   @Test
   void startEndsWhenTheNodeServesOrCanOnlyWaitAndSurvivesReloads() throws Exception {
-    try (LocalCluster cluster = LocalCluster.of(2, folder)) {
+    try (LocalCluster cluster = LocalCluster.of(3, folder)) {
       TestNodeProcess node = cluster.nodes.getFirst();
       TestNodeProcess other = cluster.nodes.getLast();
+      TestNodeProcess third = cluster.nodes.get(1);
       try (Program first = start(node)) {
         assertEquals("STATUS=new, waiting for the other members READY=1", awaitEndOfStart(first));
         other.start();
+        third.start();
         first.awaitWhileAlive("a later status", () -> first.errors().contains("STATUS=serving"));
       }
       try (Program restart = start(node)) {
@@ -66,6 +68,7 @@ class ServiceIT {
         assertEquals(200, Http.get(node.uri("/v1/kv/?prefix"), Program.BOUND).status());
       }
       other.kill9();
+      third.kill9();
       try (Program alone = start(node)) {
         assertEquals(
             "STATUS=waiting for a majority of the members READY=1", awaitEndOfStart(alone));

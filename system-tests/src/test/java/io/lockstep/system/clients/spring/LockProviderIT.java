@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
@@ -179,5 +180,18 @@ class LockProviderIT {
 
       assertTrue(message.contains(endpoint), message);
     }
+  }
+
+  @Test
+  void lockIsAJobWithItsStatedPeriod(Lockstep own) {
+    new LockstepLockProvider(own)
+        .withPeriod("listed", HOUR)
+        .lock(job("listed", HOUR, HOUR))
+        .orElseThrow()
+        .unlock();
+
+    var listed = own.http().call(ApiRequest.get("/v1/jobs/listed")).json();
+    assertEquals("unknown", listed.text("state"));
+    assertEquals(HOUR.toMillis(), listed.number("every_ms"));
   }
 }

@@ -1,0 +1,74 @@
+package io.lockstep.kv;
+
+import static io.lockstep.kv.Intents.holding;
+import static io.lockstep.kv.Intents.request;
+import static io.lockstep.kv.Intents.search;
+import static io.lockstep.kv.TestMachine.b;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.JobName;
+import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Result.LockGranted;
+import io.lockstep.kv.command.RunInfo;
+import io.lockstep.kv.command.RunResult;
+import io.lockstep.kv.job.Job;
+import io.lockstep.kv.job.Run;
+import io.lockstep.kv.snapshot.Chunks;
+import io.lockstep.raft.EntryKind;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ContractJobsTest {
+  private static final long DAY = 86_400_000;
+
+  private final TestMachine cluster = TestMachine.newest();
+
+  private Result apply(Command command, RunResult result) {
+    Request request =
+        new Request(
+            "ann", null, command, DAY + cluster.now, new RunInfo(true, DAY, "", false, result));
+    return cluster.entry(EntryKind.COMMAND, RequestCodec.encode(request)).result();
+  }
+
+  private LockGranted start() {
+    return (LockGranted) apply(request("job", "o"), RunResult.UNKNOWN);
+  }
+
+  private static Job jobIn(KvView view) {
+    return view.jobs().jobs().require(new JobName(b("job"), true));
+  }
+
+  @Test
+  void jobIsLateOnlyAfterAWholePeriodWithoutASuccess() {
+    apply(TestMachine.release("job", start().token()), RunResult.SUCCESS);
+    cluster.after(DAY);
+    apply(TestMachine.release("job", start().token()), new RunResult(RunResult.Kind.FAILURE, "x"));
+
+    assertFalse(jobIn(cluster.view()).isLate(3 * DAY - 1));
+    assertTrue(jobIn(cluster.view()).isLate(3 * DAY));
+  }
+
+  @Test
+  void snapshotKeepsRunsRefusalsAndMarksAndARestoreEndsTheRun() {
+    apply(TestMachine.release("job", start().token()), RunResult.SUCCESS);
+    cluster.apply(request("job", "o").with(holding(false, List.of(start()))));
+    cluster.apply(new Command.BreakDeadlock(search(cluster).lasting().getFirst()));
+    cluster.apply(TestMachine.acquireOwn("job", 5_000, 0));
+
+    KvView copy = Chunks.restored(Chunks.of(cluster.machine)).view();
+
+    assertEquals(cluster.view().stateHash(), copy.stateHash());
+    assertEquals(jobIn(cluster.view()), jobIn(copy));
+    assertEquals(1, copy.contention().deadlocked().size());
+    assertEquals(1, copy.contention().refusalsOf(LockName.lock(b("job"))));
+    assertEquals(
+        List.of(RunResult.SUCCESS, RunResult.FORCED),
+        jobIn(cluster.restored(0).view()).runs().stream().map(Run::result).toList());
+  }
+}
