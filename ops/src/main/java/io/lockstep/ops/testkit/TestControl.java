@@ -12,6 +12,7 @@ import io.vertx.core.Vertx;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
@@ -50,7 +51,9 @@ public final class TestControl {
     }
     try {
       TestControl control = new TestControl(config);
-      control.kit.connect(new InetSocketAddress("127.0.0.1", Integer.parseInt(port.strip())));
+      control.kit.connect(
+          new InetSocketAddress(
+              InetAddress.ofLiteral("127.0.0.1"), Integer.parseInt(port.strip())));
       return control;
     } catch (IOException | IllegalArgumentException e) {
       throw new StartupException(
@@ -87,10 +90,11 @@ public final class TestControl {
   private String execute(List<String> words, TestState state, TestLinks links) {
     switch (words.getFirst()) {
       case "link" -> {
+        var zookeeper = Objects.requireNonNull(config.clients().zookeeper());
         return "http://"
             + links.open(config.client().port())
             + " "
-            + links.open(Objects.requireNonNull(config.clients().zookeeper()).address().port());
+            + links.open(Objects.requireNonNull(zookeeper.address()).port());
       }
       case "cut" -> links.cut();
       case "reconnect" -> links.restore();

@@ -56,7 +56,7 @@ record CallerIntent(
   }
 
   CallerIntent asJob(@Nullable Duration every) {
-    if (every != null && (every.getSeconds() < 1 || every.compareTo(EVERY_MAX) > 0)) {
+    if (every != null && (every.toSeconds() < 1 || every.compareTo(EVERY_MAX) > 0)) {
       throw new IllegalArgumentException("The period is " + every + ". Give 1 s to 366 days.");
     }
     return with("Lockstep-Job", every == null ? "true" : Request.duration(every));

@@ -45,7 +45,7 @@ class ClearIT {
       post(client, "shards/g:join", worker);
       client.kv().put("a", "1");
       client.once("job", "p").run(_ -> {});
-      client.lock("l").tryAcquireFor(Duration.ofHours(1)).orElseThrow();
+      assertTrue(client.lock("l").tryAcquireFor(Duration.ofHours(1)).isPresent());
       post(client, "locks/l:acquire", "{'keep':true}");
       post(client, "latches/l:arrive", "{'parties':2,'id':'a'}");
       post(client, "tree/nodes/a", "{}");
