@@ -32,7 +32,7 @@ class ContractJobsTest {
   private Result apply(Command command, RunResult result) {
     Request request =
         new Request(
-            "ann", null, command, DAY + cluster.now, new RunInfo(true, DAY, "", false, result));
+            "me", null, command, DAY + cluster.now, new RunInfo(true, DAY, "", false, result));
     return cluster.entry(EntryKind.COMMAND, RequestCodec.encode(request)).result();
   }
 
@@ -57,7 +57,9 @@ class ContractJobsTest {
   @Test
   void snapshotKeepsRunsRefusalsAndMarksAndARestoreEndsTheRun() {
     apply(TestMachine.release("job", start().token()), RunResult.SUCCESS);
-    cluster.apply(request("job", "o").with(holding(false, List.of(start()))));
+    LockGranted other = cluster.apply(LockGranted.class, request("other", "o"));
+    cluster.apply(request("other", "o").with(holding(false, List.of(start()))));
+    cluster.apply(request("job", "o").with(holding(false, List.of(other))));
     cluster.apply(new Command.BreakDeadlock(search(cluster).lasting().getFirst()));
     cluster.apply(TestMachine.acquireOwn("job", 5_000, 0));
 
@@ -65,7 +67,7 @@ class ContractJobsTest {
 
     assertEquals(cluster.view().stateHash(), copy.stateHash());
     assertEquals(jobIn(cluster.view()), jobIn(copy));
-    assertEquals(1, copy.contention().deadlocked().size());
+    assertEquals(2, copy.contention().deadlocked().size());
     assertEquals(1, copy.contention().refusalsOf(LockName.lock(b("job"))));
     assertEquals(
         List.of(RunResult.SUCCESS, RunResult.FORCED),

@@ -191,8 +191,8 @@ final class LeaseTimer {
                 subject
                     + " is still held a ttl after the client was closed,"
                     + " because its work goes on."
-                    + " Closing causes doubt, but no loss: end the work at an interrupt or in onDoubt,"
-                    + " and not only in onLost.");
+                    + " Closing causes doubt, but no loss: end the work at an interrupt"
+                    + " or in onDoubt, and not only in onLost.");
           }
           Handle present = handle;
           if (present != null && present.object.refersTo(null) && isLive()) {
