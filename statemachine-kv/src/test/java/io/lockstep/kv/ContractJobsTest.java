@@ -32,7 +32,11 @@ class ContractJobsTest {
   private Result apply(Command command, RunResult result) {
     Request request =
         new Request(
-            "me", null, command, DAY + cluster.now, new RunInfo(true, DAY, "", false, result));
+            "anonymous",
+            null,
+            command,
+            DAY + cluster.now,
+            new RunInfo(true, DAY, "", false, result));
     return cluster.entry(EntryKind.COMMAND, RequestCodec.encode(request)).result();
   }
 

@@ -123,6 +123,10 @@ class ConsolePictureIT {
           page.open(node.uri("/") + "#/" + view);
           page.await("document.querySelector('.runs i, .lane i') !== null");
           page.await("document.documentElement.scrollWidth <= " + width);
+          page.await(
+              "[...document.querySelectorAll('td:has(.runs)')]"
+                  + ".every(cell => cell.scrollWidth <= cell.clientWidth)");
+          page.await("(document.querySelector('.timeline')?.scrollIntoView(), true)");
           Files.write(
               Path.of("target", view.replaceAll("\\W", "-") + width + ".png"),
               browser.screenshot());
