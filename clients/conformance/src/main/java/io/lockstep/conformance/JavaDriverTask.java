@@ -169,6 +169,20 @@ public final class JavaDriverTask {
     return work("held");
   }
 
+  /** Runs the block under a claim that the client completes. */
+  void runPeriod() throws InterruptedException {
+    Once.Task block =
+        claim -> {
+          if (!workUnder(claim)) {
+            throw new InterruptedException();
+          }
+          result.put("work_done", true);
+        };
+    if (!once().run(block)) {
+      throw busy();
+    }
+  }
+
   /** Runs the block under a lock that belongs to this thread. */
   public void useLock(Lock lock, Locking how, Supplier<Grant> held, Runnable unlock)
       throws InterruptedException {

@@ -226,6 +226,7 @@ public final class JavaDriverWays {
     add("election", ENDLESS, "Election.start(Listener)", JavaDriverWays::campaignInBackground);
     add("once", NO_WAIT, "Once.tryClaim()", t -> t.use(orBusy(t.once().tryClaim())));
     add("once", NO_WAIT, "Once.claim()", t -> t.use(t.once().claim()));
+    add("once", NO_WAIT, "Once.run(Task) Once.run(Duration,Task)", JavaDriverTask::runPeriod);
   }
 
   private static void locking(JavaDriverTask task, FencedLock lock, JavaDriverTask.Locking how)
