@@ -31,6 +31,18 @@ class ReleaseFilesTest {
   }
 
   @Test
+  void baseImageNamesItsDistribution() {
+    String file = Checkout.read("examples/docker/Dockerfile");
+    assertTrue(file.lines().anyMatch(line -> line.matches("FROM .*-jre-[a-z]+")), file);
+  }
+
+  @Test
+  void workflowDraftsAReleaseOnlyAfterTheTrialOfItsFiles() {
+    String workflow = Checkout.read(".github/workflows/release.yml");
+    assertTrue(workflow.contains("  draft:\n    needs: trial\n"), workflow);
+  }
+
+  @Test
   void changelogBeginsWithThisVersion() {
     assertTrue(Checkout.read("CHANGELOG.md").startsWith("# Changelog\n\n## " + VERSION), VERSION);
   }
