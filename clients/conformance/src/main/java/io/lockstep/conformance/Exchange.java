@@ -65,6 +65,14 @@ record Exchange(
         Thread.sleep(fault.delayMs);
       }
       link.pass();
+      if (fault != null && is(Fault.Action.SET_RENEW_AFTER)) {
+        String body =
+            new String(in.readAllBytes(), ISO_8859_1)
+                .replaceAll("(?<=\"renew_after_ms\":) *[0-9]+", fault.text);
+        client.write(head.withContentLength(body.length()).bytes(""));
+        client.write(body.getBytes(ISO_8859_1));
+        return true;
+      }
       client.write(
           head.bytes(fault != null && is(Fault.Action.ADD_HEADER) ? fault.text + "\r\n" : ""));
       return forwardBody(in, head);

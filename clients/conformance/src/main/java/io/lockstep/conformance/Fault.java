@@ -26,6 +26,8 @@ final class Fault {
     INTERCEPT_ANSWER,
     /** Adds a given header line to the answer. */
     ADD_HEADER,
+    /** Replaces {@code renew_after_ms} in the answer, which the node chooses by its load. */
+    SET_RENEW_AFTER,
     /** Forwards the answer late. */
     DELAY_ANSWER,
     /** Closes the connection after a given text of the answer. */

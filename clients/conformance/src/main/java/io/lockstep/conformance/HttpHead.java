@@ -39,6 +39,13 @@ record HttpHead(List<String> lines) {
         .findFirst();
   }
 
+  HttpHead withContentLength(int bytes) {
+    return new HttpHead(
+        lines.stream()
+            .map(line -> line.replaceFirst("(?i)^(content-length:).*", "$1 " + bytes))
+            .toList());
+  }
+
   /** The head on the wire, with further header lines that each end with CRLF. */
   byte[] bytes(String furtherLines) {
     return (String.join("\r\n", lines) + "\r\n" + furtherLines + "\r\n").getBytes(ISO_8859_1);

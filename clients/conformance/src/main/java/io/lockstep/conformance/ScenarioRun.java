@@ -36,9 +36,10 @@ final class ScenarioRun implements AutoCloseable {
     try {
       int number = 0;
       for (ObjectNode step : scenario.content().steps) {
-        place = "step " + ++number + " " + step;
+        number++;
         if (parts.includes(step)) {
           for (ObjectNode copy : Scenario.copies(step)) {
+            place = "step " + number + " " + copy;
             perform(copy);
           }
         }

@@ -69,7 +69,8 @@ class LocksTest {
     assertEquals(20_000, held.get("ttl_ms").asInt());
     assertEquals(20_000, held.get("expires_in_ms").asInt());
     int renewAfter = held.get("renew_after_ms").asInt();
-    assertTrue(renewAfter > 5_000 && renewAfter < 8_000, "renew after " + renewAfter);
+    // A slow commit makes it later. LeaseFieldsTest has the exact times.
+    assertTrue(renewAfter >= 6_000 && renewAfter < 12_000, "renew after " + renewAfter);
     long token = held.get("token").asLong();
     JsonNode shown = lock("a");
     assertEquals("cron@db1", shown.get("owner").asText());
