@@ -91,7 +91,7 @@ class LargeUndoIT {
     run("quota", "remove", "--prefix=t/").ok();
     String script =
         "{ until [ -e go ]; do sleep 0.1; done; echo y; } |"
-            + " lockstep kv revert t/ --timeout=5s --from-backup \"$1\"";
+            + " lockstep kv revert t/ --from-backup \"$1\"";
     try (Job job = Job.shell(folder, node.endpoint(), script, backup)) {
       job.awaitOutput("[y/N]");
       run("quota", "set", "--prefix=t/", "--history-bytes=1MiB").ok();
