@@ -20,8 +20,11 @@ import io.lockstep.kv.command.RunResult;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.job.Run;
 import io.lockstep.kv.snapshot.Chunks;
+import io.lockstep.kv.watch.LockTimes;
 import io.lockstep.raft.EntryKind;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ContractJobsTest {
@@ -56,6 +59,29 @@ class ContractJobsTest {
 
     assertFalse(jobIn(cluster.view()).isLate(3 * DAY - 1));
     assertTrue(jobIn(cluster.view()).isLate(3 * DAY));
+  }
+
+  @Test
+  void resultOfARequestMarksNoGrantThatExpiresOrIsForcedInItsEntry() {
+    cluster.apply(LockGranted.class, TestMachine.acquireOwn("expiring", 1_000, 0));
+    long forced =
+        cluster.apply(LockGranted.class, TestMachine.acquireOwn("forced", 60_000, 0)).token();
+    long released = start().token();
+    long first = cluster.revision() + 1;
+
+    cluster.after(1_001);
+    apply(TestMachine.release("job", released), RunResult.SUCCESS);
+    apply(new Command.LockForce(LockName.lock(b("forced")), forced, "test"), RunResult.SUCCESS);
+
+    assertEquals(
+        List.of("expired: unknown", "released: success", "forced: unknown"),
+        LongStream.rangeClosed(first, cluster.revision())
+            .boxed()
+            .flatMap(revision -> cluster.events(revision).stream())
+            .map(LockTimes::of)
+            .filter(Objects::nonNull)
+            .map(times -> times.outcome().text() + ": " + times.result().kind().text())
+            .toList());
   }
 
   @Test

@@ -123,12 +123,14 @@ final class LockGrants {
           case EXPIRED -> LockChange.EXPIRED;
           case FORCED -> LockChange.FORCED;
         };
+    // Only the holder knows how its work has ended.
+    RunResult result = change == LockChange.RELEASED ? draft.run.result() : RunResult.UNKNOWN;
     draft.lockChanged(
         change,
         rest,
         grant,
         end == GrantEnd.FORCED ? reason : "",
-        LockEvents.timesOfEnd(grant, end, draft.now).with(draft.run.result()));
+        LockEvents.timesOfEnd(grant, end, draft.now).with(result));
   }
 
   /**
