@@ -49,7 +49,7 @@ public final class HttpLoop {
   private final FairSteps<Object> fairSteps = new FairSteps<>(System::nanoTime, this::inNextTurn);
   private final FairSteps<Object> bodySteps = new FairSteps<>(System::nanoTime, this::inNextTurn);
   private final HandshakeQueue handshakes =
-      new HandshakeQueue(System::nanoTime, step -> inNextTurn(() -> attempt("a handshake", step)));
+      new HandshakeQueue(System::nanoTime, step -> inNextTurn(() -> afterTasks(step)));
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Set<BodyReader> bodies = new LinkedHashSet<>();
   private final Set<ResponseStream> streams = new LinkedHashSet<>();
@@ -377,6 +377,24 @@ public final class HttpLoop {
     if (!tasksScheduled) {
       runTasks(LongWork.SHARE_NANOS);
     }
+  }
+
+  /**
+   * Begins handshakes after the responses that wait now. Otherwise new clients would add requests
+   * faster than the loop responds, and all clients would time out.
+   */
+  private void afterTasks(Runnable handshakeStep) {
+    if (tasks.isEmpty()) {
+      attempt("a handshake", handshakeStep);
+      return;
+    }
+    tasks.add(
+        new LoopTask() {
+          @Override
+          protected void run() {
+            handshakeStep.run();
+          }
+        });
   }
 
   /** Runs the waiting tasks until the time for one turn is used up. */

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -106,22 +107,50 @@ class HttpLoopTest {
             nothing -> {
               for (int i = 0; i < 6; i++) {
                 int number = i;
-                loop.post(
-                    new LoopTask() {
-                      @Override
-                      protected void run() {
-                        long started = System.nanoTime();
-                        while (System.nanoTime() - started < LongWork.SHARE_NANOS) {
-                          Thread.onSpinWait();
-                        }
-                        ran.add(number);
-                        loop.later(turns::incrementAndGet);
-                      }
+                postSlowTask(
+                    () -> {
+                      ran.add(number);
+                      loop.later(turns::incrementAndGet);
                     });
               }
             });
     Waiting.until("the tasks ran", () -> turns.get() == 6);
     assertEquals(List.of(0, 1, 2, 3, 4, 5), List.copyOf(ran));
+  }
+
+  @Test
+  void handshakeBeginsAfterTheWaitingResponsesButBeforeLaterOnes() {
+    Queue<String> ran = new ConcurrentLinkedQueue<>();
+    int waiting = 40; // Even the longest turn has time for only ten.
+    Runnable response =
+        () -> {
+          ran.add("response");
+          if (ran.size() == waiting) {
+            postSlowTask(() -> ran.add("later response"));
+          }
+        };
+    loop.context()
+        .runOnContext(
+            _ -> {
+              IntStream.range(0, waiting).forEach(_ -> postSlowTask(response));
+              loop.handshakes().add("client", () -> ran.add("handshake"));
+            });
+    Waiting.until("all have run", () -> ran.size() == waiting + 2);
+    assertEquals(waiting, List.copyOf(ran).indexOf("handshake"));
+  }
+
+  private void postSlowTask(Runnable task) {
+    loop.post(
+        new LoopTask() {
+          @Override
+          protected void run() {
+            long started = System.nanoTime();
+            while (System.nanoTime() - started < LongWork.SHARE_NANOS) {
+              Thread.onSpinWait();
+            }
+            task.run();
+          }
+        });
   }
 
   @Test
