@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * The socket is still read, so that the loop notices a client that gives up.
  */
 final class WaitingHandshake extends ByteToMessageDecoder {
-  /** A client sends only its hello before it gets a response, and that has about 2 KiB. */
-  private static final int HELD_BYTES_MAX = 32 << 10;
-
   /** A silent client then no longer delays the others of its address. */
   private static final long PLACE_SECONDS_MAX = 2;
 
@@ -44,7 +41,7 @@ final class WaitingHandshake extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    if (in.readableBytes() > HELD_BYTES_MAX) {
+    if (entry != null && context.channel().isOpen() && !queue.mayHold(entry, in.readableBytes())) {
       in.skipBytes(in.readableBytes());
       var _ = context.close();
     }

@@ -37,6 +37,14 @@ public final class HandshakeQueue {
   /** A start that takes longer waits for other members, and leaves the processors idle. */
   static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
+  /** A client sends only its hello before it gets a response, and that has about 2 KiB. */
+  static final int USUAL_HELLO_BYTES = 4 << 10;
+
+  static final int HELLO_BYTES_MAX = 32 << 10;
+
+  /** The total by which the waiting hellos may exceed the usual size. */
+  static final int EXCESS_BYTES_MAX = 4 << 20;
+
   /** One handshake, from its hello until {@link #remove}. */
   public record Entry(String address, Runnable begin, long sinceNanos) {}
 
@@ -52,6 +60,10 @@ public final class HandshakeQueue {
   private final LastFew arrivals = new LastFew();
   private final LastFew abandoned = new LastFew();
 
+  /** The bytes above the usual size, for each handshake that has any. */
+  private final Map<Entry, Integer> excess = new HashMap<>();
+
+  private int excessBytes;
   private int steps;
   private boolean scheduled;
 
@@ -80,8 +92,25 @@ public final class HandshakeQueue {
     return entry;
   }
 
+  /** Records that a waiting client has sent this much. Returns whether the loop may keep it. */
+  public boolean mayHold(Entry entry, int bytes) {
+    if (bytes <= USUAL_HELLO_BYTES) {
+      return true;
+    }
+    forgetExcess(entry);
+    excess.put(entry, bytes - USUAL_HELLO_BYTES);
+    excessBytes += bytes - USUAL_HELLO_BYTES;
+    return bytes <= HELLO_BYTES_MAX && excessBytes <= EXCESS_BYTES_MAX;
+  }
+
+  private void forgetExcess(Entry entry) {
+    Integer bytes = excess.remove(entry);
+    excessBytes -= bytes == null ? 0 : bytes;
+  }
+
   /** Frees the place of a handshake. Returns whether it had not begun. May be called again. */
   public boolean remove(Entry entry) {
+    forgetExcess(entry);
     Address from = addresses.get(entry.address);
     if (from == null) {
       return false;

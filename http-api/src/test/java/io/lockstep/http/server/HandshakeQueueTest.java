@@ -59,6 +59,26 @@ class HandshakeQueueTest {
   }
 
   @Test
+  void largeHellosShareALimitThatUsualOnesPass() {
+    int largest = HandshakeQueue.HELLO_BYTES_MAX;
+    HandshakeQueue.Entry oversized = add(0);
+    assertFalse(queue.mayHold(oversized, largest + 1));
+    queue.remove(oversized);
+
+    int fitting = HandshakeQueue.EXCESS_BYTES_MAX / (largest - HandshakeQueue.USUAL_HELLO_BYTES);
+    List<HandshakeQueue.Entry> large =
+        IntStream.rangeClosed(1, fitting).mapToObj(this::add).toList();
+    large.forEach(
+        one -> assertTrue(queue.mayHold(one, largest - 1) && queue.mayHold(one, largest)));
+    HandshakeQueue.Entry last = add(-1);
+    assertFalse(queue.mayHold(last, largest));
+    assertTrue(queue.mayHold(add(-2), HandshakeQueue.USUAL_HELLO_BYTES));
+
+    queue.remove(large.getFirst());
+    assertTrue(queue.mayHold(last, largest));
+  }
+
+  @Test
   void lastingOverloadPrefersTheNewestButDoesNotStarveTheOldest() {
     IntStream.range(0, 100).forEach(this::add);
     now += HandshakeQueue.LATE_NANOS + 1;
