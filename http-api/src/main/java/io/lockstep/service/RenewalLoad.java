@@ -10,6 +10,9 @@ import java.util.concurrent.TimeUnit;
 final class RenewalLoad {
   static final int PER_SECOND_MIN = 100;
 
+  /** A short pause of a member or of the network also ends the arrivals, but not in each wait. */
+  private static final int SILENT_WAITS_MAX = 3;
+
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -18,6 +21,7 @@ final class RenewalLoad {
   private int inLastSecond;
   private long lastArrivalNanos;
   private long pausedUntilNanos;
+  private int silentWaits;
 
   RenewalLoad(long nowNanos) {
     secondBeganNanos = nowNanos;
@@ -40,9 +44,11 @@ final class RenewalLoad {
     return inLastSecond >= PER_SECOND_MIN && lastArrivalNanos - pausedUntilNanos >= 0;
   }
 
-  /** If nothing has arrived in the second half of a wait, the clients wait for its responses. */
+  /** If nothing arrives in the second half of each wait, the clients wait for the responses. */
   void waitEnded(long nowNanos, long waitNanos) {
-    if (nowNanos - lastArrivalNanos > waitNanos / 2) {
+    boolean isSilent = nowNanos - lastArrivalNanos > waitNanos / 2;
+    silentWaits = isSilent ? Math.min(silentWaits + 1, SILENT_WAITS_MAX) : 0;
+    if (silentWaits == SILENT_WAITS_MAX) {
       pausedUntilNanos = nowNanos + PAUSE_NANOS;
     }
   }

@@ -21,6 +21,20 @@ class QuietRenewalsTest {
   }
 
   @Test
+  void renewalsKeepSharingEntriesAfterAGapInTheirArrival() {
+    LeaseId lease = lease(15_000);
+    entriesInTheThirdSecond(lease, 2);
+    entries = 0;
+    for (int millis = 0; millis < 1_000; millis++) {
+      if (millis % 300 >= 80) {
+        renew(lease);
+      }
+      advance();
+    }
+    assertTrue(entries <= 21, entries + " entries");
+  }
+
+  @Test
   void fewRenewalsDoNotWait() {
     assertEquals(50, entriesInTheThirdSecond(lease(15_000), 20));
   }
