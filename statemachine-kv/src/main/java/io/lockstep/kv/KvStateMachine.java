@@ -6,6 +6,7 @@ import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Result;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.Entry;
@@ -69,6 +70,13 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     listener.applied(entry.term(), step.applied(), step.state().log(), state.revision());
     state = step.state();
     return step.applied();
+  }
+
+  @Override
+  public int operationsOf(AppliedResult applied) {
+    return applied.result() instanceof Result.Renewed renewed
+        ? Math.max(1, renewed.results().size())
+        : 1;
   }
 
   @Override

@@ -26,6 +26,11 @@ public final class CountingStateMachine<R> implements StateMachine<R> {
   }
 
   @Override
+  public int operationsOf(R result) {
+    return machine.operationsOf(result);
+  }
+
+  @Override
   public void restore(ChunkSource chunks) throws IOException {
     turns.detach();
     try {

@@ -296,7 +296,7 @@ final class Applier<R> {
           entry.index() == applied + 1, "entries are applied in order", entry.index(), applied);
       R value = stateMachine.apply(entry);
       applied = entry.index();
-      taker.applied(entry);
+      taker.applied(entry, stateMachine.operationsOf(value));
       hasher.applied(entry);
       OpenProposal<R> proposal = waiting.isEmpty() ? null : waiting.get(position);
       if (proposal != null) {

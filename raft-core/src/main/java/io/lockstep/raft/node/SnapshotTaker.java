@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * state the second condition does not apply. A snapshot is due in any case when a restart would
  * have to apply too many entries, or when the log has too many segments.
  *
+ * <p>Each operation of a shared entry counts as an entry. Thousands of quiet clients add many such
+ * operations to a small state, and wait for their replay after an outage. That state is quicker to
+ * write than to replay, so it gets a snapshot early.
+ *
  * <h2>Why a snapshot waits for the hard state</h2>
  *
  * An entry can be committed and applied before this node has saved the entry's term. If a snapshot
@@ -44,6 +48,11 @@ final class SnapshotTaker {
    * entries.
    */
   private static final long ENTRIES_FACTOR_MAX = 20;
+
+  /** An early snapshot needs shared operations of {@code entriesMax} divided by this. */
+  private static final long EARLY_DIVISOR = 10;
+
+  private static final long EARLY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** While the disk is full, the retry delay doubles at most this many times. */
   private static final int DOUBLINGS_MAX = 5;
@@ -66,6 +75,8 @@ final class SnapshotTaker {
   private Membership membership;
   private long entries;
   private long entryBytes;
+  private long sharedOperations;
+  private long takenNanos;
   private boolean unpublished;
 
   /** The size of the last snapshot. */
@@ -94,14 +105,16 @@ final class SnapshotTaker {
     this.log = log;
     this.counters = node.snapshotCounters();
     this.report = node.report();
+    this.takenNanos = clock.nanoTime();
   }
 
   /** Called on the apply loop after each entry. */
-  void applied(Entry entry) {
+  void applied(Entry entry, int operations) {
     unpublished = true;
     last = entry.id();
     clusterTimeMillis = entry.clusterTimeMillis();
-    entries++;
+    entries += operations;
+    sharedOperations += operations - 1;
     entryBytes += entry.weightBytes();
     if (entry.kind() == EntryKind.MEMBERSHIP) {
       membership = MembershipCodec.decode(entry.payload());
@@ -114,8 +127,14 @@ final class SnapshotTaker {
     last = meta.last();
     clusterTimeMillis = meta.clusterTimeMillis();
     membership = meta.membership();
+    resetCounts();
+  }
+
+  private void resetCounts() {
     entries = 0;
     entryBytes = 0;
+    sharedOperations = 0;
+    takenNanos = clock.nanoTime();
   }
 
   /** The applied state; null if nothing was applied. Called on the apply loop. */
@@ -150,7 +169,7 @@ final class SnapshotTaker {
 
   private void takeIfDue() {
     boolean tooManySegments = entries > 0 && log.hasTooManySegments();
-    boolean due = tooManySegments || requested || entriesOutweighState();
+    boolean due = tooManySegments || requested || entriesOutweighState() || isDueEarly();
     AppliedSnapshot snapshot = due && !saving && !unpublished ? capture() : null;
     if (snapshot == null) {
       return;
@@ -159,8 +178,7 @@ final class SnapshotTaker {
     saving = true;
     keepsState = true;
     requested = false;
-    entries = 0;
-    entryBytes = 0;
+    resetCounts();
     log.add(
         new LogOperation.AfterHardStates(
             () -> snapshotLoop.execute(() -> save(snapshot, tooManySegments))));
@@ -173,6 +191,12 @@ final class SnapshotTaker {
         && (entryBytes >= stateBytes
             || stateBytes <= SMALL_STATE_BYTES
             || entries / ENTRIES_FACTOR_MAX >= options.entriesMax());
+  }
+
+  private boolean isDueEarly() {
+    return sharedOperations * EARLY_DIVISOR >= options.entriesMax()
+        && stateBytes <= SMALL_STATE_BYTES
+        && clock.nanoTime() - takenNanos >= EARLY_PAUSE_NANOS;
   }
 
   private void save(AppliedSnapshot snapshot, boolean tooManySegments) {

@@ -18,6 +18,14 @@ public interface StateMachine<R> {
   R apply(Entry entry);
 
   /**
+   * The number of operations that have shared the entry with this result; at least 1. A restart
+   * repeats each, so each counts towards the next snapshot.
+   */
+  default int operationsOf(R result) {
+    return 1;
+  }
+
+  /**
    * The cluster time at which the next lease or timer expires; {@link Long#MAX_VALUE} for none.
    * {@link io.lockstep.raft.Input.Applied#OVERDUE} asks the leader for an empty entry at once.
    */

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,15 +62,26 @@ final class NodeFixture {
 
   long accessIndex;
   boolean shortOfMemory;
+  int operationsPerEntry = 1;
   StateMachine<String> stateMachine =
-      new TracedStates(trace, () -> state, () -> accessIndex, () -> shortOfMemory);
+      new TracedStates(
+          trace, () -> state, () -> accessIndex, () -> shortOfMemory, () -> operationsPerEntry);
   ScriptedCore core;
   RaftNode<String> node;
 
   /** Traces each operation. The result of a command is its text. */
   private record TracedStates(
-      List<String> trace, Supplier<Bytes> state, LongSupplier access, BooleanSupplier isShort)
+      List<String> trace,
+      Supplier<Bytes> state,
+      LongSupplier access,
+      BooleanSupplier isShort,
+      IntSupplier operations)
       implements StateMachine<String> {
+    @Override
+    public int operationsOf(String result) {
+      return operations.getAsInt();
+    }
+
     @Override
     public boolean isShortOfMemory() {
       return isShort.getAsBoolean();

@@ -83,6 +83,32 @@ class NodeSnapshotsTest {
     assertEquals(1, stored().size(), "entries are counted from the last snapshot on");
   }
 
+  @Test
+  void eachOperationOfASharedEntryCountsAsAnEntry() {
+    node.operationsPerEntry = 50;
+    started(OPTIONS.withEntriesMax(100)).effects(append(1, 1, 1), apply(1, 1));
+    assertEquals(List.of(), stored());
+    node.effects(append(2, 2, 1), apply(2, 2));
+    assertEquals(1, stored().size());
+  }
+
+  @Test
+  void smallStateGetsAnEarlySnapshotOnlyAfterSharedOperationsAndAPause() {
+    started(OPTIONS.withEntriesMax(100)).time.passMillis(10_000);
+    node.effects(append(1, 20, 1), apply(1, 20));
+    assertEquals(List.of(), stored());
+
+    node.operationsPerEntry = 11;
+    node.effects(append(21, 21, 1), apply(21, 21));
+    assertEquals(1, stored().size());
+    node.effects(append(22, 22, 1), apply(22, 22));
+    assertEquals(1, stored().size());
+
+    node.time.passMillis(10_000);
+    node.effects(append(23, 23, 1), apply(23, 23));
+    assertEquals(2, stored().size());
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void entriesWaitForASnapshotOnlyIfMemoryIsShort(boolean isShort) {
