@@ -20,6 +20,7 @@ const (
 // An etcdLease is renewed on a gRPC stream.
 type etcdLease struct {
 	id        uint64
+	call      func(method string, body io.Reader) (io.Reader, error)
 	requests  io.Writer
 	responses func() (io.Reader, error)
 }
@@ -36,7 +37,7 @@ func (l *etcdLease) begin(ctx context.Context, connection net.Conn) error {
 		}
 		return nil, net.ErrClosed
 	}}
-	call := func(method string, body io.Reader) (io.Reader, error) {
+	l.call = func(method string, body io.Reader) (io.Reader, error) {
 		url := "https://" + connection.RemoteAddr().String() + "/etcdserverpb.Lease/" + method
 		request := must(http.NewRequestWithContext(ctx, "POST", url, body))
 		request.Header = http.Header{"Content-Type": {"application/grpc"}, "Te": {"trailers"}}
@@ -47,19 +48,23 @@ func (l *etcdLease) begin(ctx context.Context, connection net.Conn) error {
 		return response.Body, nil
 	}
 	if l.id == 0 {
-		granted, err := call("LeaseGrant", bytes.NewReader(grpcMessage(uint64(ttl.Seconds()))))
-		if err == nil {
-			l.id, err = readField(granted, idField)
-		}
-		if err != nil {
+		if err := l.replace(); err != nil {
 			return err
 		}
 	}
 	reader, writer := io.Pipe()
 	context.AfterFunc(ctx, func() { reader.Close() })
 	l.requests = writer
-	l.responses = sync.OnceValues(func() (io.Reader, error) { return call("LeaseKeepAlive", reader) })
+	l.responses = sync.OnceValues(func() (io.Reader, error) { return l.call("LeaseKeepAlive", reader) })
 	return nil
+}
+
+func (l *etcdLease) replace() error {
+	granted, err := l.call("LeaseGrant", bytes.NewReader(grpcMessage(uint64(ttl.Seconds()))))
+	if err == nil {
+		l.id, err = readField(granted, idField)
+	}
+	return err
 }
 
 func (l *etcdLease) request() error {

@@ -34,6 +34,8 @@ type protocol interface {
 	// request sends a renewal, and answer waits for the response.
 	request() error
 	answer() error
+	// replace creates a new lease on the same connection. It fails if the server ends both together.
+	replace() error
 }
 
 // A simpleClient stands for the clients of etcd and ZooKeeper. Like them, it has its own order of the nodes,
@@ -56,11 +58,8 @@ func (f *fleet) runSimple(p protocol) {
 	c := &simpleClient{fleet: f, protocol: p}
 	for order, i := rand.Perm(len(f.addresses)), 0; ; i++ {
 		connection, err := tls.DialWithDialer(&net.Dialer{Timeout: connectTimeout}, "tcp", f.addresses[order[i%len(order)]], config)
-		if err == nil && errors.Is(c.renewOn(connection), errExpired) && c.doubt != nil {
-			if c.doubt.Stop() {
-				c.doubt.Reset(0)
-			}
-			c.doubt = nil
+		if err == nil && errors.Is(c.renewOn(connection), errExpired) {
+			c.stopHolder()
 		}
 		if time.Now().Before(c.doubtAt) {
 			time.Sleep(rand.N(retryPauseMax))
@@ -81,7 +80,7 @@ func (c *simpleClient) renewOn(connection net.Conn) error {
 		return err
 	}
 	// The read below also notices the end of the connection between two renewals.
-	for due := time.Now(); ; due = due.Add(renewalPeriod) {
+	for due := time.Now(); ; {
 		timeout.Reset(time.Until(due) + requestTimeout)
 		sent := make(chan error, 1)
 		next := time.AfterFunc(time.Until(due), func() { sent <- c.protocol.request() })
@@ -89,11 +88,25 @@ func (c *simpleClient) renewOn(connection net.Conn) error {
 		if !next.Stop() {
 			err = errors.Join(err, <-sent)
 		}
+		if errors.Is(err, errExpired) {
+			c.stopHolder()
+			timeout.Reset(requestTimeout)
+			err, due = c.protocol.replace(), time.Now()
+		} else if err == nil {
+			c.holdUntil(due.Add(doubtAfter))
+			due = due.Add(renewalPeriod)
+		}
 		if err != nil {
 			return err
 		}
-		c.holdUntil(due.Add(doubtAfter))
 	}
+}
+
+func (c *simpleClient) stopHolder() {
+	if c.doubt != nil && c.doubt.Stop() {
+		c.doubt.Reset(0)
+	}
+	c.doubt = nil
 }
 
 func (c *simpleClient) holdUntil(doubt time.Time) {

@@ -55,6 +55,8 @@ func (z *zooKeeperSession) answer() error {
 	return err
 }
 
+func (z *zooKeeperSession) replace() error { return errExpired }
+
 func (z *zooKeeperSession) write(record any) error {
 	length := binary.BigEndian.AppendUint32(nil, uint32(binary.Size(record)))
 	_, err := z.connection.Write(must(binary.Append(length, binary.BigEndian, record)))
