@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Limit;
+import io.lockstep.kv.job.JobTable;
 import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
@@ -27,6 +28,7 @@ class HeapOfQuotaTest {
   /** The factor in limits.md. The rest of a heap of twice the quota is for requests. */
   private static final double FACTOR_MAX = 1.5;
 
+  private static final int JOB_BYTES_MAX = 40 << 10;
   private static final int OBJECTS_MAX = 200_000;
 
   @Test
@@ -63,6 +65,19 @@ class HeapOfQuotaTest {
       }
     }
     assertEquals(List.of(), tooLarge);
+    long job = bytesOfLargestJob();
+    System.out.println("the largest job: " + job + " bytes");
+    assertTrue(job <= JOB_BYTES_MAX);
+  }
+
+  /** Jobs count against no quota, so limits.md gives their size. */
+  private static long bytesOfLargestJob() {
+    int count = 200;
+    List<JobTable> kept = new ArrayList<>(List.of(StateShapes.largestJobs(count)));
+    assertEquals(count, kept.getFirst().jobs().size());
+    long with = liveBytes();
+    kept.clear();
+    return (with - liveBytes()) / count;
   }
 
   private static double factorOf(StateShapes.Shape shape) {

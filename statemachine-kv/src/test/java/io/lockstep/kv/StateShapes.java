@@ -3,11 +3,15 @@ package io.lockstep.kv;
 import static io.lockstep.kv.TestMachine.b;
 import static io.lockstep.kv.TestMachine.put;
 
+import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AccessCodec;
+import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.KeyCondition;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseSource;
@@ -16,19 +20,27 @@ import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.LockRequest;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Operation;
+import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Permits;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Role;
+import io.lockstep.kv.command.RunInfo;
+import io.lockstep.kv.command.RunResult;
 import io.lockstep.kv.command.ShardLimits;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.command.TreeWrite;
+import io.lockstep.kv.command.User;
 import io.lockstep.kv.command.WorkerOptions;
 import io.lockstep.kv.command.WriteOutcome;
+import io.lockstep.kv.job.Job;
+import io.lockstep.kv.job.JobTable;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.Bytes;
@@ -60,8 +72,26 @@ final class StateShapes {
     shapes.addKeys();
     shapes.addZnodes();
     shapes.addGrants();
+    shapes.addAccess();
     shapes.addOthers();
     return shapes.all;
+  }
+
+  static JobTable largestJobs(int count) {
+    TestMachine cluster = TestMachine.newest();
+    var failure = new RunResult(RunResult.Kind.FAILURE, "x".repeat(RunResult.DETAIL_MAX));
+    RunInfo run = new RunInfo(false, DAY, text(0, 256), false, failure);
+    for (int i = 0; i < count * Job.RUNS_MAX; i++) {
+      Command claim = new Command.ClaimOnce(b(text(i % count, 1_020)), b(text(i, 255)), DAY, i);
+      var claimed = (Result.PeriodClaimed) apply(cluster, claim, run);
+      apply(cluster, new Command.LeaseRevoke(claimed.lease()), run);
+    }
+    return cluster.view().jobs();
+  }
+
+  private static Result apply(TestMachine cluster, Command command, RunInfo run) {
+    Request request = new Request("anonymous", null, command, DAY, run);
+    return cluster.entry(EntryKind.COMMAND, RequestCodec.encode(request)).result();
   }
 
   private void add(String name, IntFunction<Command> command) {
@@ -233,6 +263,53 @@ final class StateShapes {
         false,
         7,
         false);
+  }
+
+  private void addAccess() {
+    for (int length : List.of(10, User.NAME_BYTES_MAX)) {
+      for (int count : List.of(0, User.ROLES_MAX)) {
+        String size = " of " + length + " with roles: " + count;
+        List<String> roles =
+            IntStream.range(0, count).mapToObj(i -> text(i, length)).sorted().toList();
+        addChanges("users" + size, 2, i -> new AccessChange.PutUser(text(i, length), roles, null));
+        addChanges("tokens" + size, 4, i -> userOrToken(i, roles));
+      }
+      List<Permission> permissions =
+          IntStream.range(0, Role.PERMISSIONS_MAX)
+              .mapToObj(i -> new KeyRange(b(text(i, length)), b(text(i, length) + "z")))
+              .map(names -> new Permission(ObjectKind.KEY, names, true, true, false))
+              .toList();
+      addChanges(
+          "roles of " + length,
+          4,
+          i -> new AccessChange.PutRole(new Role(text(i, length), permissions)));
+    }
+  }
+
+  private static AccessChange userOrToken(int number, List<String> roles) {
+    String user = id(number / 20);
+    return number % 20 == 0
+        ? new AccessChange.PutUser(user, roles, null)
+        : new AccessChange.AddToken(
+            user,
+            "%032x".formatted(number),
+            text(number, AccessCodec.LABEL_BYTES_MAX),
+            Bytes.wrap(new byte[AccessToken.HASH_BYTES]),
+            roles,
+            0);
+  }
+
+  private void addChanges(String name, int quotaMebibytes, IntFunction<AccessChange> change) {
+    IntFunction<Request> request =
+        i ->
+            new Request(
+                Principal.ADMINISTRATOR.text(), null, new Command.ChangeAccess(0, change.apply(i)));
+    all.add(
+        new Shape(
+            name,
+            quotaMebibytes,
+            (cluster, i) ->
+                cluster.entry(EntryKind.COMMAND, RequestCodec.encode(request.apply(i))).result()));
   }
 
   private void addOthers() {

@@ -10,6 +10,7 @@ import io.lockstep.kv.command.User;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.map.Surcharge;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -38,9 +39,11 @@ public final class AccessTable {
           OrderedMap.natural((name, user) -> digest(user)),
           OrderedMap.natural((name, role) -> digest(role)),
           OrderedMap.natural((id, user) -> 0),
+          0,
           0);
 
   private static final long ENTRY_WEIGHT_BYTES = 128;
+  private static final long TEXT_OBJECT_BYTES = 44;
   private static final int RECENT_CLIENTS = 1_024;
 
   /** The rights of a client. They expire after cluster time {@code untilMillis}. */
@@ -55,6 +58,7 @@ public final class AccessTable {
   private final OrderedMap<String, String> tokenUsers;
 
   private final long weightBytes;
+  private final long surchargeBytes;
 
   /**
    * A cache of the clients whose rights were computed from this table, keyed by principal. Any
@@ -81,13 +85,15 @@ public final class AccessTable {
       OrderedMap<String, User> users,
       OrderedMap<String, Role> roles,
       OrderedMap<String, String> tokenUsers,
-      long weightBytes) {
+      long weightBytes,
+      long surchargeBytes) {
     this.mode = mode;
     this.version = version;
     this.users = users;
     this.roles = roles;
     this.tokenUsers = tokenUsers;
     this.weightBytes = weightBytes;
+    this.surchargeBytes = surchargeBytes;
   }
 
   public AuthMode mode() {
@@ -222,7 +228,7 @@ public final class AccessTable {
   }
 
   public AccessTable with(AuthMode changed, long index) {
-    return new AccessTable(changed, index, users, roles, tokenUsers, weightBytes);
+    return new AccessTable(changed, index, users, roles, tokenUsers, weightBytes, surchargeBytes);
   }
 
   /** Adds or replaces a user. */
@@ -236,7 +242,8 @@ public final class AccessTable {
             users.put(user.name(), user),
             roles,
             withTokens(before, user),
-            weightBytes + growth);
+            weightBytes + growth,
+            surchargeBytes + surcharge(user) - (before == null ? 0 : surcharge(before)));
     if (before != null && before.roles().equals(user.roles())) {
       // Logins are frequent, and combining large roles again would take milliseconds.
       changed.rightsOfRoles = rightsOfRoles;
@@ -263,7 +270,8 @@ public final class AccessTable {
         users.remove(user.name()),
         roles,
         withoutTokens(user),
-        weightBytes - weight(user));
+        weightBytes - weight(user),
+        surchargeBytes - surcharge(user));
   }
 
   private OrderedMap<String, String> withoutTokens(User user) {
@@ -292,13 +300,20 @@ public final class AccessTable {
     Role before = roles.get(role.name());
     long growth = weight(role) - (before == null ? 0 : weight(before));
     return new AccessTable(
-        mode, index, users, roles.put(role.name(), role), tokenUsers, weightBytes + growth);
+        mode,
+        index,
+        users,
+        roles.put(role.name(), role),
+        tokenUsers,
+        weightBytes + growth,
+        surchargeBytes + (before == null ? Surcharge.of(role.name()) : 0));
   }
 
   /** Removes an existing role from the table and from every user who has it. Reads no tokens. */
   public AccessTable without(Role role, long index, WorkMeter meter) {
     OrderedMap<String, User> changed = users;
     long weight = weightBytes - weight(role);
+    long surcharge = surchargeBytes - Surcharge.of(role.name());
     MapCursor<String, User> all = users.cursor();
     for (User user = all.nextValue(); user != null; user = all.nextValue()) {
       meter.visit(1L + user.roles().size());
@@ -309,14 +324,38 @@ public final class AccessTable {
         changed =
             changed.put(user.name(), new User(user.name(), others, user.password(), user.tokens()));
         weight -= length(user.roles()) - length(others);
+        surcharge -= (user.roles().size() - others.size()) * surcharge(role.name());
       }
     }
-    return new AccessTable(mode, index, changed, roles.remove(role.name()), tokenUsers, weight);
+    return new AccessTable(
+        mode, index, changed, roles.remove(role.name()), tokenUsers, weight, surcharge);
   }
 
   /** The size, as the quota counts it. */
   public long weightBytes() {
     return weightBytes;
+  }
+
+  /** See {@link Surcharge}. */
+  public long surchargeBytes() {
+    return surchargeBytes;
+  }
+
+  /** Each mention of a role is an object. A label or an id is too short to matter. */
+  private static long surcharge(User user) {
+    long bytes = Surcharge.of(user.name()) + surcharge(user.roles());
+    for (AccessToken token : user.tokens()) {
+      bytes += surcharge(token.roles());
+    }
+    return bytes;
+  }
+
+  private static long surcharge(List<String> roleNames) {
+    return roleNames.stream().mapToLong(AccessTable::surcharge).sum();
+  }
+
+  private static long surcharge(String roleName) {
+    return TEXT_OBJECT_BYTES + Surcharge.of(roleName);
   }
 
   /** The size of a user, as the quota counts it. */

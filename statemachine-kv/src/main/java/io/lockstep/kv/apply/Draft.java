@@ -535,6 +535,6 @@ final class Draft {
         + tree.weightBytes()
         + intents.weightBytes()
         + access.table().weightBytes()
-        + State.surchargeBytes(level, leases, locks, tree);
+        + State.surchargeBytes(level, leases, locks, tree, access.table());
   }
 }

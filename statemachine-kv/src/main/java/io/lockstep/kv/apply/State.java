@@ -1,6 +1,7 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.access.AccessState;
+import io.lockstep.kv.access.AccessTable;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
@@ -161,13 +162,17 @@ public record State(
         + tree.weightBytes()
         + intents.weightBytes()
         + access.table().weightBytes()
-        + surchargeBytes(level, leases, locks, tree);
+        + surchargeBytes(level, leases, locks, tree, access.table());
   }
 
-  static long surchargeBytes(int level, LeaseTable leases, LockTable locks, Tree tree) {
+  static long surchargeBytes(
+      int level, LeaseTable leases, LockTable locks, Tree tree, AccessTable access) {
     return level < Level.SEVENTH
         ? 0
-        : leases.surchargeBytes() + locks.surchargeBytes() + tree.surchargeBytes();
+        : leases.surchargeBytes()
+            + locks.surchargeBytes()
+            + tree.surchargeBytes()
+            + access.surchargeBytes();
   }
 
   /**

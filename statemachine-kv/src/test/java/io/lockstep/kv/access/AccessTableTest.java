@@ -8,6 +8,7 @@ import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,6 +54,23 @@ class AccessTableTest {
 
   private static User user(String name, String... roles) {
     return new User(name, List.of(roles), Bytes.EMPTY, List.of());
+  }
+
+  @Test
+  void surchargeDependsOnTheContentAndNotOnTheChangesBefore() {
+    Role wide = reader("\u20ac");
+    User gone = user("gone\u20ac", "a");
+    AccessTable changed =
+        roles
+            .with(wide, 4)
+            .with(wide, 5)
+            .with(gone, 6)
+            .with(user("alice", "b"), 7)
+            .with(user("alice", "a", wide.name()), 8)
+            .without(wide, 9, new WorkMeter())
+            .without(gone, 10);
+
+    assertEquals(roles.with(user("alice", "a"), 4).surchargeBytes(), changed.surchargeBytes());
   }
 
   private static List<String> readable(AccessTable table, String user) {

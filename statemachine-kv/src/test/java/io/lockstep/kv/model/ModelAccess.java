@@ -349,7 +349,10 @@ public final class ModelAccess {
   long weight() {
     long sum = 0;
     for (User user : users.values()) {
-      sum += weight(user);
+      int mentionsOfRoles =
+          user.roles().size()
+              + user.tokens().stream().mapToInt(token -> token.roles().size()).sum();
+      sum += weight(user) + (model.level >= 7 ? 44L * mentionsOfRoles : 0);
     }
     for (Role role : roles.values()) {
       sum += weight(role);
