@@ -82,6 +82,23 @@ class TreeCommandsIT {
   }
 
   @Test
+  void adviceAfterADenialDoesNotNameAnOptionThatWasGiven() throws Exception {
+    String option = "--zookeeper-digest-file=" + credentials;
+    create("/foreign", "one");
+    String before = Long.toString(curator.checkExists().forPath("/foreign").getMzxid());
+    run("set", "/foreign", "two", "--acl=world:anyone:r,sasl:other:cdrwa").ok();
+
+    for (CliRun denied :
+        List.of(
+            run("set", "/foreign", "three", option),
+            run("revert", "/foreign", "--to", before, "-y", option))) {
+      String text = denied.out() + denied.err();
+      assertTrue(text.contains("give other credentials"), text);
+      assertFalse(text.contains("--zookeeper-digest-file"), text);
+    }
+  }
+
+  @Test
   void holderOfALockIsShownAndLosesItWithItsSession() throws Exception {
     try (CuratorFramework stuck = connect(6_000)) {
       InterProcessMutex lock = new InterProcessMutex(stuck, "/locks/orders");
