@@ -31,19 +31,20 @@ func (f *fleet) hold(stop <-chan struct{}) {
 }
 
 func main() {
-	kind := flag.String("kind", "", "go, grpc or zookeeper")
+	kind := flag.String("kind", "", "go, lock, grpc or zookeeper")
 	count := flag.Int("clients", 1, "the number of clients")
 	addresses := flag.String("addresses", "", "HOST:PORT of each node, with commas")
 	certificates := flag.String("certs", "", "the folder of `lockstep certs user`")
 	flag.Parse()
 	f := &fleet{addresses: strings.Split(*addresses, ","), certificates: *certificates}
 	run := map[string]func(int){
-		"go":        f.runLibrary,
+		"go":        func(number int) { f.runLibrary(number, true) },
+		"lock":      func(number int) { f.runLibrary(number, false) },
 		"grpc":      func(int) { f.runSimple(&etcdLease{}) },
 		"zookeeper": func(int) { f.runSimple(&zooKeeperSession{}) },
 	}[*kind]
 	if run == nil || *addresses == "" {
-		log.Fatal("give -addresses, and -kind with go, grpc or zookeeper")
+		log.Fatal("give -addresses, and -kind with go, lock, grpc or zookeeper")
 	}
 	gap := ttl / time.Duration(*count)
 	if *kind == "go" { // Each needs two connections, and all begin at the first node.

@@ -40,7 +40,8 @@ final class FleetCommand implements Callable<Integer> {
   @Option(
       names = "--kinds",
       split = ",",
-      description = "of clients: go, grpc, zookeeper (default: all)")
+      description =
+          "of clients: go, lock (go without a watch), grpc," + " zookeeper (default: all)")
   private List<Kind> kinds = List.of(Kind.values());
 
   @Option(

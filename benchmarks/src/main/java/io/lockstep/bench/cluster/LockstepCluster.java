@@ -164,6 +164,14 @@ public final class LockstepCluster implements Cluster {
     return LockstepClient.LEASES_PER_REQUEST;
   }
 
+  /** Setting up TLS for each attempt would take a fifth of a core from the starting nodes. */
+  @Override
+  public Future<?> acceptsClients(Vertx vertx, int node) {
+    return certificates == null
+        ? Future.succeededFuture()
+        : HttpCalls.connect(vertx, port + node, null).onSuccess(HttpCalls::close);
+  }
+
   /** Opens a connection to a node. Call on the event loop. */
   public Future<HttpCalls> open(Vertx vertx, int node) {
     Path tls = certificates == null ? null : certificates.resolve(USER);

@@ -17,6 +17,8 @@ public final class FleetClients implements AutoCloseable {
   public enum Kind {
     /** Lockstep's Go client, with a lock and a watch. */
     GO,
+    /** The same without the watch. The difference is the cost of an idle watch. */
+    LOCK,
     /** A simple client of etcd's gRPC API, with a lease. */
     GRPC,
     /** A simple client of ZooKeeper's protocol, with a session. */
