@@ -22,6 +22,8 @@ USER 10001:10001
 WORKDIR /var/lib/lockstep
 VOLUME /var/lib/lockstep
 EXPOSE 8400 8500
+# Docker kills a container this long after SIGTERM.
+ENV LOCKSTEP_STOP_TIMEOUT=10s
 # A node writes its URL to this file. A container without a node, as for backups, is healthy while it runs.
 ENV LOCKSTEP_URL_FILE=/dev/shm/lockstep-url
 # A node that waits for the others is alive and must not be restarted.

@@ -230,9 +230,9 @@ public final class HttpService {
    * Prepares {@link #close} on a node with many clients: refuses new connections, and ends the open
    * ones a few at a time. Completes at once if the clients are few, or have no other node.
    */
-  public Future<Void> handOverClients() {
+  public Future<Void> handOverClients(long millisMax) {
     coordinator.reports().reportClients(() -> null);
-    long millis = GradualStop.millisFor(limits.connections().count());
+    long millis = Math.min(millisMax, GradualStop.millisFor(limits.connections().count()));
     if (millis == 0 || coordinator.status().membership().isLone(coordinator.self())) {
       return Future.succeededFuture();
     }

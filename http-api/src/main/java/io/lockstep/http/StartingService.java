@@ -9,6 +9,7 @@ import io.lockstep.http.resource.PathRules;
 import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.NodeInfo;
 import io.lockstep.http.server.RequestMemory;
@@ -19,6 +20,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +35,19 @@ public final class StartingService {
 
   private static final long CLOSE_MILLIS_MAX = 1_000;
   private static final long POLL_MILLIS = 10;
+  private static final int FEW_CONNECTIONS = 100;
+
+  private enum Port {
+    OPEN,
+    OPEN_FOR_FEW,
+    CLOSED
+  }
 
   private final Vertx vertx;
   private final HttpServerVerticle verticle;
   private final String deployment;
+  private final AtomicReference<Port> port = new AtomicReference<>(Port.OPEN);
+  private final Promise<Void> closedForFleet = Promise.promise();
 
   private StartingService(Vertx vertx, HttpServerVerticle verticle, String deployment) {
     this.vertx = vertx;
@@ -77,6 +88,34 @@ public final class StartingService {
         new HttpServerVerticle(
             options, parts, limits, () -> "", options.address(), protocol, loop -> router);
     return vertx.deployVerticle(verticle).map(id -> new StartingService(vertx, verticle, id));
+  }
+
+  /**
+   * Lets this server close its port if a fleet connects. A refused client tries another node at
+   * once, and costs this node nothing.
+   */
+  public void closeIfFleetArrives() {
+    port.set(Port.OPEN_FOR_FEW);
+    HttpLoop loop = verticle.loop();
+    loop.context().runOnContext(_ -> loop.onSweep(_ -> closeIfFleetHasArrived()));
+  }
+
+  private void closeIfFleetHasArrived() {
+    if (verticle.openConnections() > FEW_CONNECTIONS
+        && port.compareAndSet(Port.OPEN_FOR_FEW, Port.CLOSED)) {
+      vertx.undeploy(deployment).onComplete(closedForFleet);
+    }
+  }
+
+  /**
+   * Undoes {@link #closeIfFleetArrives}. Completes with false if a fleet has closed the port;
+   * {@link #close} must not be called then.
+   */
+  public Future<Boolean> keepOpen() {
+    closeIfFleetHasArrived();
+    return port.compareAndExchange(Port.OPEN_FOR_FEW, Port.OPEN) == Port.CLOSED
+        ? closedForFleet.future().map(false)
+        : Future.succeededFuture(true);
   }
 
   /**

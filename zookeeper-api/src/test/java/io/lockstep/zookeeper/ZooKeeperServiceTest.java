@@ -301,7 +301,7 @@ class ZooKeeperServiceTest {
       }
       long began = System.nanoTime();
 
-      var _ = node.http.handOverClients();
+      var _ = node.http.handOverClients(10_000);
 
       for (Socket client : clients) {
         client.getInputStream().readAllBytes();

@@ -51,7 +51,7 @@ class GradualStopTest {
     for (int i = 0; i < 100; i++) {
       assertEquals(200, probe(connect()));
     }
-    assertTrue(node.http.handOverClients().succeeded());
+    assertTrue(node.http.handOverClients(10_000).succeeded());
   }
 
   @Test
@@ -68,7 +68,7 @@ class GradualStopTest {
         assertEquals(200, probe(connect()));
       }
       node.clock.stop();
-      Future<Void> handedOver = node.http.handOverClients();
+      Future<Void> handedOver = node.http.handOverClients(500); // less than they would take
       Waiting.until(
           "all loops have begun",
           () -> node.http.loops().stream().allMatch(GradualStopTest::hasBegun));
@@ -79,7 +79,7 @@ class GradualStopTest {
       holder.send("POST", "/v1/leases/" + lease + ":renew", new byte[0]);
       assertEquals(200, holder.answer(false).status());
 
-      node.clock.advance(GradualStop.millisFor(200) / 2);
+      node.clock.advance(250);
       assertTrue(holder.closedByPeer(), "a client that has just renewed leaves early");
       assertEquals(new GrpcClient.Status(14, "etcdserver: server stopped"), renewals.status());
       for (RawHttpClient.Stream watch : List.of(single, several)) {
@@ -89,7 +89,7 @@ class GradualStopTest {
       assertEquals(200, probe(connections.get(150)));
       assertFalse(handedOver.isComplete());
 
-      node.clock.advance(GradualStop.MILLIS_MAX);
+      node.clock.advance(250);
       assertTrue(connections.getLast().closedByPeer());
       Waiting.until("the end of the hand-over", handedOver::succeeded);
     }

@@ -81,12 +81,7 @@ public final class RequestDispatcher {
     this.preparation = preparation;
     this.handshakes = new Handshakes(loop, parts.tls());
     AccessControl access = parts.access();
-    loop.handshakes()
-        .holdFleetWhile(
-            () ->
-                access == null
-                    || !parts.recovery().isDone()
-                    || parts.nodeInfo().leader().equals("none"));
+    loop.handshakes().holdFleetWhile(parts::isStarting);
     if (access != null) {
       loop.onSweep(nowNanos -> recheck(access));
     }

@@ -14,13 +14,11 @@ import java.util.concurrent.TimeUnit;
  * time to find another node. Owned by the loop.
  */
 public final class GradualStop {
-  /** Docker kills a container 10 s after SIGTERM, and the other steps of a stop need time too. */
-  public static final long MILLIS_MAX = 8_000;
-
   /** The other nodes can take this many connections at once. */
   private static final int AT_ONCE_MAX = 100;
 
-  private static final long MILLIS_PER_CONNECTION = 5;
+  /** A handshake costs a node that has just started about 6 ms, and it has other work too. */
+  private static final long MILLIS_PER_CONNECTION = 8;
 
   /** A renewal that is expected this close to the end may come too late. */
   private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -45,7 +43,7 @@ public final class GradualStop {
 
   /** The time for the connections of a node; 0 if they can all end at once. */
   public static long millisFor(int connections) {
-    return Math.clamp((connections - AT_ONCE_MAX) * MILLIS_PER_CONNECTION, 0, MILLIS_MAX);
+    return Math.max(0, connections - AT_ONCE_MAX) * MILLIS_PER_CONNECTION;
   }
 
   /** Adds a connection, with the expected time of its next renewal. */

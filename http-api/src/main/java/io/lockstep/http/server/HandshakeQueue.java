@@ -35,7 +35,7 @@ public final class HandshakeQueue {
   private static final long OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** A start that takes longer waits for other members, and leaves the processors idle. */
-  static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+  public static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
   /** A client sends only its hello before it gets a response, and that has about 2 KiB. */
   static final int USUAL_HELLO_BYTES = 4 << 10;

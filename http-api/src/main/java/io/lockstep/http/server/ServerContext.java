@@ -85,4 +85,9 @@ public record ServerContext(
   public RecoveryStatus recovery() {
     return access == null || forAdministrator() ? RecoveryStatus.DONE : access.recovery();
   }
+
+  /** Whether the node still lacks its permissions, or has no leader. */
+  public boolean isStarting() {
+    return access == null || !recovery().isDone() || nodeInfo.leader().equals("none");
+  }
 }

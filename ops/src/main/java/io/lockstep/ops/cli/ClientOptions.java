@@ -72,6 +72,15 @@ final class ClientOptions {
   private String etcdProgressInterval = "4s";
 
   @Option(
+      names = "--stop-timeout",
+      defaultValue = "15s",
+      paramLabel = "DURATION",
+      description =
+          "The time from SIGTERM until the supervisor kills the node. A node with many clients"
+              + " hands them over gradually, for up to 2s less (default: 15s).")
+  private String stopTimeout = "15s";
+
+  @Option(
       names = "--lock-metric-prefix",
       split = ",",
       paramLabel = "PREFIX",
@@ -96,6 +105,7 @@ final class ClientOptions {
         connections,
         connectionsPerAddress,
         OptionValues.duration("--etcd-progress-interval", etcdProgressInterval, 100).toMillis(),
+        OptionValues.duration("--stop-timeout", stopTimeout, 0).toMillis(),
         zookeeper,
         OptionValues.addressIfAny("--client-plain", plain),
         lockMetricPrefixes.stream().map(String::strip).toList());

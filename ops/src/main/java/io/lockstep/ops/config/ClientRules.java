@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param connectionsMax the maximum number of open connections
  * @param connectionsPerAddressMax the maximum number of open connections from one address
  * @param etcdProgressMillis the interval between the progress notifications of etcd's watches
+ * @param stopTimeoutMillis the time from SIGTERM until the supervisor kills the node
  * @param zookeeper null if the node does not serve ZooKeeper's protocol
  * @param plain the further port without TLS; null for none
  */
@@ -25,6 +26,7 @@ public record ClientRules(
     int connectionsMax,
     int connectionsPerAddressMax,
     long etcdProgressMillis,
+    long stopTimeoutMillis,
     @Nullable ZooKeeperPort zookeeper,
     @Nullable Address plain,
     List<String> lockMetricPrefixes) {
@@ -32,7 +34,7 @@ public record ClientRules(
 
   /** The defaults of the options. */
   public static final ClientRules DEFAULT =
-      new ClientRules(List.of(), 20_000, 2_000, 4_000, null, null, List.of());
+      new ClientRules(List.of(), 20_000, 2_000, 4_000, 15_000, null, null, List.of());
 
   private static final String ORIGIN_FORM =
       "--allow-origin is scheme, host and port, such as https://console.example";

@@ -5,6 +5,8 @@ import io.lockstep.http.HttpService;
 import io.lockstep.http.StartingService;
 import io.lockstep.http.locks.KeyRing;
 import io.lockstep.http.server.AccessOptions;
+import io.lockstep.http.server.HandshakeQueue;
+import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
@@ -25,6 +27,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +41,7 @@ final class ClientPort {
   private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
 
   private static final int LOOPS_MAX = 8;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**
    * Responses that clients have not read yet may use up to {@code 1 / UNSENT_SHARE} of the heap.
@@ -50,6 +55,7 @@ final class ClientPort {
   private final @Nullable NodeCertificates certificates;
   private final Vertx vertx;
   private final StartingService starting;
+  private final long openedNanos = System.nanoTime();
   private @Nullable AuditFile audit;
 
   /** Opens the port. {@code waiting} supplies the text that {@code /readyz} shows at first. */
@@ -93,13 +99,22 @@ final class ClientPort {
         : options.withTls(certificates.node(), forClients);
   }
 
-  /** Takes the port over for the whole API. */
+  /** Only for a member: a node that looks for its cluster may not get to {@link #serve} soon. */
+  void closeIfFleetArrives() {
+    starting.closeIfFleetArrives();
+  }
+
+  /**
+   * Takes the port over for the whole API, and then runs {@code startRaft}. If a fleet has closed
+   * the port, Raft starts first.
+   */
   HttpService serve(
       Coordinator coordinator,
       NodeMetrics metrics,
       KnownMembers members,
       KeyRing keys,
-      PeriodicChecks checks)
+      PeriodicChecks checks,
+      Runnable startRaft)
       throws StartupException {
     HttpService http =
         HttpService.create(
@@ -113,6 +128,28 @@ final class ClientPort {
             metrics,
             access(checks),
             new EtcdProtocol());
+    if (awaitPort(starting.keepOpen())) {
+      listen(http, coordinator, metrics, checks);
+      awaitPort(starting.close());
+      startRaft.run();
+    } else {
+      LOG.info("{} refuses connections until it has a leader: many clients wait", config.id());
+      startRaft.run();
+      while (http.context().isStarting()
+          && System.nanoTime() - openedNanos < HandshakeQueue.START_NANOS_MAX) {
+        LockSupport.parkNanos(POLL_NANOS);
+      }
+      listen(http, coordinator, metrics, checks);
+      for (HttpLoop loop : http.loops()) { // A second wait could outlast a liveness probe.
+        loop.context().runOnContext(_ -> loop.handshakes().holdFleetWhile(() -> false));
+      }
+    }
+    return http;
+  }
+
+  private void listen(
+      HttpService http, Coordinator coordinator, NodeMetrics metrics, PeriodicChecks checks)
+      throws StartupException {
     awaitPort(http.start());
     Address plain = config.clients().plain();
     if (plain != null) {
@@ -124,8 +161,6 @@ final class ClientPort {
     }
     serveZooKeeper(http, coordinator, metrics, checks);
     openAdminSocket(http);
-    awaitPort(starting.close());
-    return http;
   }
 
   /** The audit log; null without {@code --audit}, and before {@link #serve}. */

@@ -117,6 +117,9 @@ final class NodeAssembly {
         new ClusterBootstrap(config, certificates, priority, vertx, directory, transfers);
     watchCertificates(checks);
     ClientPort port = new ClientPort(config, certificates, vertx, bootstrap::waiting);
+    if (certificates != null && directory.identity().hasCluster()) {
+      port.closeIfFleetArrives();
+    }
     // 2. Become a member: join a cluster, or form it together with the other founders.
     service.awaitsCluster(!directory.identity().hasCluster());
     PeerTransport transport = bootstrap.becomeMember();
@@ -141,11 +144,8 @@ final class NodeAssembly {
         coordinator(identity, members, raft, machine, transport, threads, keys, host);
     published.set(coordinator::published);
     // 4. Serve clients on the port that has answered that the node is starting.
-    HttpService http = port.serve(coordinator, metrics, members, keys.ring(), checks);
-    // 5. Start the threads. The transport needs the membership, so the log must be read first.
-    threads.start();
-    coordinator.start();
-    raft.start(() -> transport.start(new PeerMessageRouter(raft, coordinator)));
+    Runnable startRaft = () -> start(threads, coordinator, raft, transport);
+    HttpService http = port.serve(coordinator, metrics, members, keys.ring(), checks, startRaft);
     bindServiceMeters(metrics, coordinator, transport);
     bindLockMeters(metrics, coordinator, machine);
     bindNodeMeters(metrics, raft, http, machine);
@@ -164,6 +164,17 @@ final class NodeAssembly {
         port.audit(),
         priority,
         checks);
+  }
+
+  /** The transport needs the membership, so the log must be read first. */
+  private static void start(
+      NodeThreads threads,
+      Coordinator coordinator,
+      RaftNode<AppliedResult> raft,
+      PeerTransport transport) {
+    threads.start();
+    coordinator.start();
+    raft.start(() -> transport.start(new PeerMessageRouter(raft, coordinator)));
   }
 
   private Coordinator coordinator(

@@ -1,7 +1,6 @@
 package io.lockstep.ops.node;
 
 import io.lockstep.http.HttpService;
-import io.lockstep.http.server.GradualStop;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
@@ -30,7 +29,10 @@ public final class NodeProcess {
   private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
   private static final long POLL_MILLIS = 10;
   private static final long TRANSFER_MILLIS_MAX = 1_500;
-  private static final long HAND_OVER_MILLIS_MAX = GradualStop.MILLIS_MAX + 500;
+
+  /** The hand-over of the clients leaves this part of the stop timeout to the other steps. */
+  private static final long OTHER_STEPS_MILLIS = 2_000;
+
   private static final long CLOSE_MILLIS_MAX = 1_500;
   private static final Duration AUDIT_WAIT_MAX = Duration.ofMillis(500);
 
@@ -196,8 +198,8 @@ public final class NodeProcess {
 
   /**
    * Transfers leadership, ends open requests, and closes the log. The time limits of these steps
-   * add up to six seconds. Many clients take up to eight more. Then waits up to half a second until
-   * the audit log is written.
+   * add up to six seconds. Many clients take most of the stop timeout. Then waits up to half a
+   * second until the audit log is written.
    */
   public void stop() {
     stopping = true;
@@ -214,7 +216,9 @@ public final class NodeProcess {
     try {
       transferLeadership(parts);
       boolean follows = !parts.raft().status().isLeader();
-      awaitQuietly(parts.http().handOverClients(), HAND_OVER_MILLIS_MAX, "client connections");
+      long handOverMillis = Math.max(0, config.clients().stopTimeoutMillis() - OTHER_STEPS_MILLIS);
+      awaitQuietly(
+          parts.http().handOverClients(handOverMillis), handOverMillis + 500, "client connections");
       if (follows) {
         transferLeadership(parts); // It may have become the leader in those seconds.
       }

@@ -102,6 +102,7 @@ class AddressFormsTest {
                 1,
                 1,
                 100,
+                15_000,
                 null,
                 null,
                 List.of())

@@ -155,14 +155,15 @@ class NodeConfigTest {
     List<String> given = List.of("HTTPS://Console.Example:443/", "http://[::1]:3000", "http://h");
     assertEquals(
         List.of("https://console.example", "http://[::1]:3000", "http://h"),
-        new ClientRules(given, 1, 1, 100, null, null, List.of()).origins());
+        new ClientRules(given, 1, 1, 100, 15_000, null, null, List.of()).origins());
     for (String wrong :
         List.of("*", "null", "console.example", "http://h/page", "http://h?a", "ftp://h", "")) {
       refused(
           "--allow-origin is",
-          () -> new ClientRules(List.of(wrong), 1, 1, 100, null, null, List.of()));
+          () -> new ClientRules(List.of(wrong), 1, 1, 100, 15_000, null, null, List.of()));
     }
-    refused("at least 1", () -> new ClientRules(List.of(), 0, 1, 100, null, null, List.of()));
+    refused(
+        "at least 1", () -> new ClientRules(List.of(), 0, 1, 100, 15_000, null, null, List.of()));
   }
 
   private static void refused(String says, Runnable made) {

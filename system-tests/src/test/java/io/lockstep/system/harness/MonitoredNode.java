@@ -122,7 +122,7 @@ public final class MonitoredNode implements AutoCloseable {
         64 << 20,
         null,
         null,
-        new ClientRules(List.of(), 20_000, 2_000, 4_000, tree, null, List.of()),
+        new ClientRules(List.of(), 20_000, 2_000, 4_000, 15_000, tree, null, List.of()),
         null,
         null,
         new TlsFolders(certificate, null),

@@ -9,6 +9,7 @@ import io.lockstep.system.harness.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class ImageIT {
       volume=root/var/lib/lockstep
       mount -t tmpfs -o "$(stat -c mode=%%a,uid=%%u,gid=%%g $volume)" volume $volume
       mount -t tmpfs shm root/dev/shm
-      exec %s "$VARIABLE" "CHECK=$CHECK" \\
+      exec %s $VARIABLES "CHECK=$CHECK" \\
         setpriv --reuid "${ID%%:*}" --regid "${ID#*:}" --clear-groups tini -- bash -ec "$STEP"
       """
           .formatted(ENTER);
@@ -74,13 +75,14 @@ class ImageIT {
     root.set("JDK", System.getProperty("java.home")).set("RUN", RUN);
     root.set("ARCHIVE", TOP.resolve("ops/target/lockstep-" + VERSION + ".tar.gz"));
     String dockerfile = Checkout.read("examples/docker/Dockerfile").replace("\\\n", "");
+    StringJoiner variables = new StringJoiner(" ");
     for (String line : dockerfile.lines().filter(each -> each.matches("\\w.*")).toList()) {
       String[] step = line.split(" ", 2);
       switch (step[0]) {
         case "FROM" -> root.run(BASE);
         case "RUN" -> root.set("STEP", step[1]).run("exec unshare --mount bash -ec \"$RUN\"");
         case "COPY" -> copy(List.of(step[1].split(" ")));
-        case "ENV" -> root.set("VARIABLE", step[1]);
+        case "ENV" -> root.set("VARIABLES", variables.add(step[1]).toString());
         case "HEALTHCHECK" -> root.set("CHECK", step[1].replaceFirst(".* CMD ", ""));
         case "USER", "WORKDIR", "VOLUME", "EXPOSE", "ENTRYPOINT", "CMD" -> {}
         default -> throw new AssertionError("this test cannot run " + line);

@@ -16,8 +16,10 @@ import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestJvmOptions;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,6 +136,34 @@ class FleetIT {
     for (Holder holder : holders) {
       assertTrue(holder.connection.closedByPeer());
       holder.renew(connect(cluster.nodes.getLast()));
+    }
+  }
+
+  @Test
+  void startingNodeRefusesAFleetAndThenServesIt(@TempDir Path folder) throws Exception {
+    // The start halts at the audit log until this pipe has a reader.
+    Path audit = folder.resolve("audit");
+    assertEquals(0, new ProcessBuilder("mkfifo", audit.toString()).start().waitFor());
+    first.kill9();
+    first.argument("--audit", audit.toString()).start();
+    Await.until("the open port", Program.BOUND, () -> accepts(1));
+    call(connect(first), "GET", "/livez", "");
+
+    Await.until("the closed port", Program.BOUND, () -> !accepts(200));
+
+    open.add(new RandomAccessFile(audit.toFile(), "rw"));
+    first.awaitReady(Program.BOUND);
+    holders.getFirst().renew(connect(first));
+  }
+
+  private boolean accepts(int connections) throws IOException {
+    try {
+      for (int i = 0; i < connections; i++) {
+        open.add(new Socket(InetAddress.getLoopbackAddress(), first.clientPort));
+      }
+      return true;
+    } catch (SocketException refused) {
+      return false;
     }
   }
 

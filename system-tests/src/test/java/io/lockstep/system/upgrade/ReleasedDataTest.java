@@ -267,6 +267,7 @@ class ReleasedDataTest {
         usual.connectionsMax(),
         usual.connectionsPerAddressMax(),
         usual.etcdProgressMillis(),
+        usual.stopTimeoutMillis(),
         new ZooKeeperPort(
             Address.parse("127.0.0.1:" + Ports.free()),
             new SessionTimeouts(SessionTimeouts.DEFAULT.minMillis(), TeamTree.DAY_MILLIS)),
