@@ -149,7 +149,9 @@ class FleetIT {
     Await.until("the open port", Program.BOUND, () -> accepts(1));
     call(connect(first), "GET", "/livez", "");
 
-    Await.until("the closed port", Program.BOUND, () -> !accepts(200));
+    if (accepts(200)) {
+      Await.until("the closed port", Program.BOUND, () -> !accepts(1));
+    }
 
     open.add(new RandomAccessFile(audit.toFile(), "rw"));
     first.awaitReady(Program.BOUND);
