@@ -8,12 +8,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The systemd unit and the program agree on exit statuses. */
+/** The systemd unit and the program agree on the start and on exit statuses. */
 class SystemdUnitTest {
   private static final int STOPPED_BY_SIGTERM = 143;
 
@@ -31,6 +32,12 @@ class SystemdUnitTest {
   @Test
   void stopOfANodeIsASuccess() throws IOException {
     assertEquals(Set.of(STOPPED_BY_SIGTERM), statuses("SuccessExitStatus"));
+  }
+
+  @Test
+  void startWaitsForTheNotificationOfTheNodeWithoutALimit() throws IOException {
+    List<String> unit = Files.readAllLines(Path.of("src/main/systemd/lockstep@.service"));
+    assertTrue(unit.containsAll(List.of("Type=notify", "TimeoutStartSec=infinity")), "" + unit);
   }
 
   @Test

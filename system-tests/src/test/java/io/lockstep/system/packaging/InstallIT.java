@@ -160,6 +160,25 @@ class InstallIT {
     assertEquals("1\n0\n", user.set("NAME", name).run(script), "only the first asks for Java");
   }
 
+  /** The package's script sees its own /opt, and cannot create users or folders. */
+  @Test
+  void debianPackageTrainsAClassCacheForAllUsersAtItsInstallation() throws Exception {
+    Tools.requireRoot();
+    String script =
+        """
+        dpkg-deb --raw-extract "$DIST/lockstep_"*"_$(dpkg --print-architecture).deb" root
+        mount --bind root/opt /opt
+        mkdir stubs
+        for name in getent install systemctl; do ln -s /bin/true "stubs/$name"; done
+        (umask 077; PATH=$PWD/stubs:$PATH root/DEBIAN/postinst configure >&2)
+        cd /
+        ls /opt/lockstep/lockstep.aot
+        setpriv --reuid 65534 --regid 65534 --clear-groups lockstep prepare --quick 2>&1
+        """;
+    user.set("PATH", "/opt/lockstep/bin:/usr/bin:/bin").set("SCRIPT", script);
+    assertEquals("/opt/lockstep/lockstep.aot\n", user.run("unshare --mount bash -ec \"$SCRIPT\""));
+  }
+
   @Test
   void checksumsCoverTheChart() throws Exception {
     String sums = Files.readString(shared.resolve("dist/SHA256SUMS"));
