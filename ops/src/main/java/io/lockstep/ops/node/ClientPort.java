@@ -18,6 +18,7 @@ import io.lockstep.ops.config.TokenIssuer;
 import io.lockstep.ops.config.ZooKeeperPort;
 import io.lockstep.ops.metrics.NodeMetrics;
 import io.lockstep.ops.metrics.TreeMeters;
+import io.lockstep.raft.node.NodeClock;
 import io.lockstep.raft.tls.TlsSource;
 import io.lockstep.service.Coordinator;
 import io.lockstep.zookeeper.ZooKeeperService;
@@ -55,7 +56,8 @@ final class ClientPort {
   private final @Nullable NodeCertificates certificates;
   private final Vertx vertx;
   private final StartingService starting;
-  private final long openedNanos = System.nanoTime();
+  private final NodeClock clock;
+  private final long openedNanos;
   private @Nullable AuditFile audit;
 
   /** Opens the port. {@code waiting} supplies the text that {@code /readyz} shows at first. */
@@ -63,11 +65,14 @@ final class ClientPort {
       NodeConfig config,
       @Nullable NodeCertificates certificates,
       Vertx vertx,
+      NodeClock clock,
       Supplier<String> waiting)
       throws StartupException {
     this.config = config;
     this.certificates = certificates;
     this.vertx = vertx;
+    this.clock = clock;
+    this.openedNanos = clock.nanoTime();
     this.starting =
         awaitPort(
             StartingService.listen(vertx, httpOptions(), new EtcdProtocol(), config.id(), waiting));
@@ -136,7 +141,7 @@ final class ClientPort {
       LOG.info("{} refuses connections until it has a leader: many clients wait", config.id());
       startRaft.run();
       while (http.context().isStarting()
-          && System.nanoTime() - openedNanos < HandshakeQueue.START_NANOS_MAX) {
+          && clock.nanoTime() - openedNanos < HandshakeQueue.START_NANOS_MAX) {
         LockSupport.parkNanos(POLL_NANOS);
       }
       listen(http, coordinator, metrics, checks);

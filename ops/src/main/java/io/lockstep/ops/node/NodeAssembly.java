@@ -116,7 +116,7 @@ final class NodeAssembly {
     ClusterBootstrap bootstrap =
         new ClusterBootstrap(config, certificates, priority, vertx, directory, transfers);
     watchCertificates(checks);
-    ClientPort port = new ClientPort(config, certificates, vertx, bootstrap::waiting);
+    ClientPort port = new ClientPort(config, certificates, vertx, clock, bootstrap::waiting);
     if (certificates != null && directory.identity().hasCluster()) {
       port.closeIfFleetArrives();
     }
