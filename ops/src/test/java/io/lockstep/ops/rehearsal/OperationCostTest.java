@@ -28,7 +28,8 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Counts the disk syncs, the messages between members and the allocated bytes per operation, summed
  * over three nodes. One client sends the requests one after the other, so that nothing is batched.
  * The counts do not depend on the speed of the machine, except for the periodic work of the nodes.
- * The test subtracts a fixed allowance per second for that work.
+ * The test subtracts a fixed allowance per second for that work. A faster machine gets less of the
+ * allowance, so each limit must hold without it: take a limit of bytes from the printed total.
  */
 @Isolated("counts the allocations of all threads")
 @ExtendWith(FailOnStall.class)
@@ -60,12 +61,12 @@ class OperationCostTest {
   /** Each follower gets the entry, acknowledges it, and gets the commit index. */
   @Test
   void putAtTheLeaderCostsOneForceOnEachNodeAndSixMessages() throws IOException {
-    assertAtMost(new Cost(3, 6, 33_000), port(true), OperationCostTest::put);
+    assertAtMost(new Cost(3, 6, 43_000), port(true), OperationCostTest::put);
   }
 
   @Test
   void putAtAFollowerCostsTwoMoreMessages() throws IOException {
-    assertAtMost(new Cost(3, 8, 40_000), port(false), OperationCostTest::put);
+    assertAtMost(new Cost(3, 8, 44_000), port(false), OperationCostTest::put);
   }
 
   @Test
@@ -82,7 +83,7 @@ class OperationCostTest {
   @Test
   void acquireAndReleaseOfAFreeLockCostAsManyForcesAndMessagesAsTwoPuts() throws IOException {
     assertAtMost(
-        new Cost(6, 12, 85_000),
+        new Cost(6, 12, 100_000),
         port(true),
         client -> {
           String grant = client.send("POST", "/v1/locks/cost:acquire", "{\"ttl\":\"60s\"}");
@@ -99,7 +100,7 @@ class OperationCostTest {
       client.send("POST", "/v3/lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");
     }
     assertAtMost(
-        new Cost(6, 12, 140_000),
+        new Cost(6, 12, 106_000),
         port(true),
         client -> expect("\"key\"", RehearsalGatewayCalls.lock(client, lease, "cost")));
   }
@@ -157,11 +158,13 @@ class OperationCostTest {
       bytes += allocatedByNodes();
       messages += sum("lockstep_peer_frames_out_total");
       forces += sum("lockstep_log_force_seconds_count");
-      // Add half a second, because periodic tasks are not aligned with the measurement.
-      double seconds = (System.nanoTime() - begin) / 1e9 + 0.5;
+      double seconds = (System.nanoTime() - begin) / 1e9;
+      System.out.printf("one operation allocates %.0f bytes in total%n", bytes / OPERATIONS);
+      // The exact limits need some slack: periodic tasks are not aligned with the measurement.
+      double withSlack = seconds + 0.5;
       return new Cost(
-          (forces - seconds * IDLE_SECOND.forces()) / OPERATIONS,
-          (messages - seconds * IDLE_SECOND.messages()) / OPERATIONS,
+          (forces - withSlack * IDLE_SECOND.forces()) / OPERATIONS,
+          (messages - withSlack * IDLE_SECOND.messages()) / OPERATIONS,
           (bytes - seconds * IDLE_SECOND.bytes()) / OPERATIONS);
     }
   }
