@@ -70,7 +70,8 @@ final class NewClusterOptions {
       owner.assign(out);
       HeapAdvice.forNode(origin.state().usedBytes(), origin.state().limits().quotaBytes())
           .ifPresent(out::println);
-      NewCluster.printNextSteps(out, directory, id);
+      String page = survivor == null ? "Restore a cluster" : "Back up and restore";
+      NewCluster.printNextSteps(out, directory, id, page);
     }
 
     private NewCluster make(RecoveredState origin) throws StartupException {

@@ -83,9 +83,13 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
         "created cluster " + cluster + " in " + directory + ", beginning at revision " + revision);
   }
 
-  /** Prints the steps that lead to a complete cluster, in the order in which they are safe. */
-  public static void printNextSteps(PrintWriter out, Path directory, NodeId id) {
-    out.println("next steps (docs/how-to/back-up-and-restore.md has the commands):");
+  /**
+   * Prints the steps that lead to a complete cluster, in the order in which they are safe.
+   *
+   * @param page the title of the manual's page with the commands for these steps
+   */
+  public static void printNextSteps(PrintWriter out, Path directory, NodeId id, String page) {
+    out.println("next steps (the page '" + page + "' of the manual has the commands):");
     out.println(
         "1. keep the other members of the old cluster from starting again: on each of their hosts,"
             + " run 'sudo systemctl disable --now lockstep@ID' and move the data directory away");

@@ -56,7 +56,8 @@ class NewClusterTest {
   @Test
   void nextStepsStopTheOldMembersFirstAndKeepTls() {
     StringWriter text = new StringWriter();
-    NewCluster.printNextSteps(new PrintWriter(text), Path.of("/data/%s"), N1);
+    NewCluster.printNextSteps(new PrintWriter(text), Path.of("/data/%s"), N1, "Restore");
+    assertTrue(text.toString().startsWith("next steps (the page 'Restore' of"), text::toString);
     List<String> steps = text.toString().lines().skip(1).toList();
     assertTrue(steps.get(0).contains("systemctl disable --now"), text::toString);
     assertTrue(steps.get(1).contains("data=/data/%s and cluster=n1=HOST:PORT"), text::toString);
