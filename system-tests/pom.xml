@@ -268,7 +268,7 @@
     <profile>
       <id>release</id>
       <dependencies>
-        <!-- Only for the order of the modules: InstallIT, FlinkIT and SparkIT need the parts of dist/. -->
+        <!-- Only for the order of the modules: AssembledRelease, FlinkIT and SparkIT need the parts of dist/. -->
         <dependency>
           <groupId>io.lockstep</groupId>
           <artifactId>lockstep-distribution</artifactId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A user's project. InstallIT sets the variables, and adds the test of the manual as BackupTest.java. -->
+<!-- A user's project. NewProjectsIT sets the variables, and adds the test of the manual as BackupTest.java. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>com.example</groupId>

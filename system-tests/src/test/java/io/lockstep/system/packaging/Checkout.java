@@ -12,6 +12,9 @@ final class Checkout {
       Path.of(System.getProperty("lockstep.home", "..")).toAbsolutePath().normalize();
   static final String VERSION = property("revision");
 
+  /** The JDK that builds these sources and runs the tests. */
+  static final Path JDK = Path.of(System.getProperty("java.home"));
+
   /** The folder into which {@code .ci/install} installs twine. */
   static final Path TOOLS = Path.of("/opt/lockstep-tests/release-tools/bin");
 

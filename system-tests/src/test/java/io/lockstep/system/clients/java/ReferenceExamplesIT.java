@@ -178,7 +178,7 @@ public class ReferenceExamplesIT {
       pages =
           files
               .filter(file -> file.toString().endsWith(".md"))
-              // These examples are whole classes. InstallIT runs one in a project of its own.
+              // These examples are whole classes. NewProjectsIT runs one in a project of its own.
               .filter(file -> !file.endsWith("test-your-service.md"))
               // These examples run until a signal. TabbedExamplesIT runs them.
               .filter(file -> !file.endsWith("elect-a-leader.md"))
