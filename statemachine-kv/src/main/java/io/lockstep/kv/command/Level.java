@@ -11,7 +11,7 @@ package io.lockstep.kv.command;
  * object as the quota counts it.
  *
  * <pre>{@code
- * if (draft.level >= Level.SEVENTH) {
+ * if (draft.level >= Level.EIGHTH) {
  * // the new rule
  * } else {
  * // what earlier programs do
@@ -52,11 +52,14 @@ public final class Level {
   /** The rules of the sixth release, which added deadlocks, times of locks and large znodes. */
   public static final int SIXTH = 6;
 
-  /** The rules that no release has yet, so they may still change. */
+  /** The rules of the seventh release, which added jobs and a compact history of locks. */
   public static final int SEVENTH = 7;
 
+  /** The rules that no release has yet, so they may still change. */
+  public static final int EIGHTH = 8;
+
   /** The highest level that this program supports. */
-  public static final int NEWEST = SEVENTH;
+  public static final int NEWEST = EIGHTH;
 
   private Level() {}
 
@@ -70,6 +73,7 @@ public final class Level {
       case FIFTH -> 15;
       case SIXTH -> 16;
       case SEVENTH -> 17;
+      case EIGHTH -> 18;
       default -> throw new UnknownLevel(level);
     };
   }

@@ -71,6 +71,7 @@ class CommandTraitsTest {
     assertEquals(14, Level.formatMax(Level.FOURTH));
     assertEquals(15, Level.formatMax(Level.FIFTH));
     assertEquals(16, Level.formatMax(Level.SIXTH));
+    assertEquals(17, Level.formatMax(Level.SEVENTH));
   }
 
   @Test

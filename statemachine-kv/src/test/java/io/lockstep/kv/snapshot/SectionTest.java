@@ -16,6 +16,7 @@ class SectionTest {
     assertEquals(20, Section.at(Level.FOURTH).size());
     assertEquals(22, Section.at(Level.FIFTH).size());
     assertEquals(24, Section.at(Level.SIXTH).size());
+    assertEquals(26, Section.at(Level.SEVENTH).size());
     assertEquals(Section.ALL, Section.at(Level.NEWEST));
   }
 
