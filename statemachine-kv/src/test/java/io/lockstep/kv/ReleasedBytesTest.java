@@ -35,7 +35,8 @@ class ReleasedBytesTest {
         "third-requests.txt",
         "fourth-requests.txt",
         "fifth-requests.txt",
-        "sixth-requests.txt"
+        "sixth-requests.txt",
+        "seventh-requests.txt"
       })
   void requestsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> RequestCodec.encode(RequestCodec.decode(bytes)));

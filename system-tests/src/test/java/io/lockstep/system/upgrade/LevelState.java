@@ -38,6 +38,9 @@ abstract class LevelState {
     if (release.level >= Level.SIXTH) {
       states.add(new SixthLevelState(administrator, team));
     }
+    if (release.level >= Level.SEVENTH) {
+      states.add(new SeventhLevelState(administrator, team));
+    }
     return states;
   }
 

@@ -38,7 +38,8 @@ public enum Release implements Launcher.Version {
   THIRD(Level.THIRD),
   FOURTH(Level.FOURTH),
   FIFTH(Level.FIFTH),
-  SIXTH(Level.SIXTH);
+  SIXTH(Level.SIXTH),
+  SEVENTH(Level.SEVENTH);
 
   /** The jars of which each release has its own. The fourth needs the present {@code parsers}. */
   private static final Pattern MODULE =

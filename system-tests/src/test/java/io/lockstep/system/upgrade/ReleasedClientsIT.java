@@ -68,7 +68,9 @@ class ReleasedClientsIT {
         Arguments.of(Release.FIFTH, Release.FIFTH),
         Arguments.of(Release.FIFTH, null),
         Arguments.of(Release.SIXTH, Release.SIXTH),
-        Arguments.of(Release.SIXTH, null));
+        Arguments.of(Release.SIXTH, null),
+        Arguments.of(Release.SEVENTH, Release.SEVENTH),
+        Arguments.of(Release.SEVENTH, null));
   }
 
   /** The releases from the sixth on have these clients. */

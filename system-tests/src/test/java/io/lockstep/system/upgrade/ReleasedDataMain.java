@@ -24,7 +24,7 @@ public final class ReleasedDataMain {
   static final String ZONE = "zone-a";
 
   /** The release whose state this program writes. */
-  private static final Release RELEASE = Release.SIXTH;
+  private static final Release RELEASE = Release.SEVENTH;
 
   /** The history begins after this revision, as after a move from etcd. */
   private static final long FIRST_REVISION = 1_000;

@@ -103,6 +103,12 @@ class ReleasedDataTest {
     assertWorksAfterTheLevelIsRaised(Release.SIXTH, name);
   }
 
+  @ParameterizedTest
+  @FieldSource("DATA")
+  void dataOfTheSeventhReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
+    assertWorksAfterTheLevelIsRaised(Release.SEVENTH, name);
+  }
+
   private void assertWorksAfterTheLevelIsRaised(Release release, String name) throws Exception {
     NodeConfig config = unpack(release, name);
     String recorded = withUnbalancedEmptyGroups(release.read(name + ".txt"));

@@ -28,7 +28,8 @@ class ReleasedHashTest {
     "THIRD, -217185156092624379",
     "FOURTH, 2097451246095827020",
     "FIFTH, 2485696873755274999",
-    "SIXTH, -1302943915533941884"
+    "SIXTH, -1302943915533941884",
+    "SEVENTH, 1365593057268524576"
   })
   void backupHasTheSameHashInItsReleaseAndInThisVersion(Release release, long hash)
       throws IOException {

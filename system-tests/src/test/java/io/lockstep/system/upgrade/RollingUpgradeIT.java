@@ -84,12 +84,14 @@ class RollingUpgradeIT {
     }
   }
 
+  @InGroup(Group.FAULTS)
   @Test
   void membersOfTheThirdReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
       throws Exception {
     upgradeWithTheStateOfTheLevel(Release.THIRD, directory);
   }
 
+  @InGroup(Group.FAULTS)
   @Test
   void membersOfTheFourthReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
       throws Exception {
@@ -106,6 +108,12 @@ class RollingUpgradeIT {
   void membersOfTheSixthReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
       throws Exception {
     upgradeWithTheStateOfTheLevel(Release.SIXTH, directory);
+  }
+
+  @Test
+  void membersOfTheSeventhReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
+      throws Exception {
+    upgradeWithTheStateOfTheLevel(Release.SEVENTH, directory);
   }
 
   private static void upgradeWithTheStateOfTheLevel(Release release, Path directory)
