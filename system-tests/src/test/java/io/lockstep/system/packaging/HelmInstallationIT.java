@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
@@ -211,10 +213,11 @@ class HelmInstallationIT {
   }
 
   /** From 0.6.0 on, a job of the chart creates the certificates. */
-  @Test
-  void releasedChartUpgradesWithTheCertificatesThatItCreated() throws Exception {
-    useNamespace("created");
-    run("helm install lockstep \"$FIXTURES/lockstep-chart-0.6.0.tgz\"; " + AWAIT_READY);
+  @ParameterizedTest
+  @ValueSource(strings = {"0.6.0", "0.7.0"})
+  void releasedChartUpgradesWithTheCertificatesThatItCreated(String version) throws Exception {
+    useNamespace("created-" + version.replace('.', '-'));
+    run("helm install lockstep \"$FIXTURES/lockstep-chart-" + version + ".tgz\"; " + AWAIT_READY);
     run(block("mkdir -m 700") + "lockstep kv put color blue");
     String cluster = awaitVoters(3);
     String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
