@@ -22,6 +22,7 @@ interface Held {
 const held = new WeakMap<Grant, Held>();
 /** The grants under which the present code runs, the innermost last. */
 const enclosing = new AsyncLocalStorage<Grant[]>();
+const warnedOfObservable = new WeakSet<Transport>();
 
 export function detailsOf(grant: Grant): Held {
   const details = held.get(grant);
@@ -131,9 +132,14 @@ function newGrant(keeper: Keeper, signal: AbortSignal, outer: Grant[]): Grant {
 
 async function run<T>(work: Work<T>, grant: Grant): Promise<T> {
   try {
-    grant.check(); // Other code may have blocked the event loop since the acquire.
-    const result = await work(grant);
-    refuseLazyWork(result);
+    const { keeper, transport } = detailsOf(grant);
+    // Other code may have blocked the event loop since the acquire. An outer grant does not
+    // count here, so that a function can clean up under a new grant after a loss.
+    const trouble = keeper.trouble();
+    if (trouble) throw trouble;
+    const returned = work(grant);
+    const result = await returned;
+    checkForLazyWork(transport, result, result !== returned);
     return result;
   } catch (error) {
     // Node's own functions wrap the reason of a signal, which hides its code.
@@ -142,18 +148,21 @@ async function run<T>(work: Work<T>, grant: Grant): Promise<T> {
   }
 }
 
-function refuseLazyWork(result: unknown): void {
+/** The value of a promise can be an observable of work that is done, so that gets only a warning. */
+function checkForLazyWork(transport: Transport, result: unknown, isPromised: boolean): void {
   if (isGeneratorObject(result))
     throw new TypeError("A generator would run after the release. Give an async function.");
   const value = Object(result) as object;
   const mark = (Symbol as { observable?: symbol }).observable ?? "@@observable";
   // A subject or a store is observable too, but starts no work at a subscription.
-  if ((mark in value || "@@observable" in value) && !("next" in value || "getState" in value)) {
-    throw new TypeError(
-      "An observable would run after the release. Await its end, as in " +
-        "withLock(name, () => lastValueFrom(next.handle())).",
-    );
-  }
+  if (!(mark in value || "@@observable" in value) || "next" in value || "getState" in value) return;
+  const advice = "Await its end, as in withLock(name, () => lastValueFrom(next.handle())).";
+  if (!isPromised) throw new TypeError(`An observable would run after the release. ${advice}`);
+  if (warnedOfObservable.has(transport)) return;
+  warnedOfObservable.add(transport);
+  transport.settings.warn(
+    `A function's promise has given an observable. A lazy one would run without the lock. ${advice}`,
+  );
 }
 
 /** Returns the failure, because only a loss outranks an exception of the work. */

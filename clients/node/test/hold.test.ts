@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { getEventListeners, once } from "node:events";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { defer, lastValueFrom, Subject } from "rxjs";
+import { defer, lastValueFrom, of, Subject } from "rxjs";
 import type { Grant, LockstepError } from "../src/index.js";
 import { connect, GRANTED, mock, mockEndpoint, noWork, onNode } from "./support.js";
 
@@ -154,6 +154,38 @@ test("an observable is refused, and runs under the lock if the work awaits it", 
   await assert.rejects(client.withLock("a", handler), /observable.*lastValueFrom/);
   assert.equal(await client.withLock("a", (grant) => lastValueFrom(handler(grant))), true);
   assert.ok((await client.withLock("a", () => new Subject())) instanceof Subject);
+});
+
+test("an observable from a promise is the result, with one warning", async (t) => {
+  const warnings: string[] = [];
+  const endpoints = await mockEndpoint(t, (_, response) => response.end(GRANTED));
+  const [client] = connect(t, { endpoints, onWarning: (text) => warnings.push(text) });
+  for (const payment of [1, 2]) {
+    const paid = await client.withLock("pay", async () => of(await lastValueFrom(of(payment))));
+    assert.equal(await lastValueFrom(paid), payment);
+  }
+  assert.equal(warnings.length, 1);
+  assert.match(warnings.join(), /lazy one would run without the lock/);
+});
+
+test("a nested call without the outer signal runs after a loss, and check fails", async (t) => {
+  const client = await mock(t, ({ method }, response) => {
+    if (method === "PUT") response.writeHead(412).end('{"code":"stale-token"}');
+    else response.end(GRANTED);
+  });
+  let saved: string | undefined;
+  const term = client.withLeadership("a", async (outer) => {
+    try {
+      await client.kv.put("k", "", { ifHeld: outer });
+    } finally {
+      saved = await client.withLock("checkpoint", (inner) => {
+        assert.throws(inner.check, /"a" is lost/);
+        return inner.signal.aborted ? "stopped" : "saved";
+      });
+    }
+  });
+  await assert.rejects(term, { code: "grant-lost" });
+  assert.equal(saved, "saved");
 });
 
 test("check passes in a task that has outlived the enclosing function", async (t) => {
