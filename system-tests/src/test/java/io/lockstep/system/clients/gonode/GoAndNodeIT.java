@@ -166,6 +166,35 @@ class GoAndNodeIT {
   }
 
   @Test
+  void bundleRunsWithoutThePackageAndHasEachClassOnce() throws Exception {
+    copyFirstExample("reference/node-client.md", "js", "main.mjs");
+    String script =
+        """
+        "$TOP/packaging/pack-node" .
+        cd project && echo '{}' > package.json
+        npm install --offline --no-audit --no-update-notifier ../lockstep-client-*.tgz
+        echo 'module.exports = require("lockstep-client").LockstepError;' > required.cjs
+        echo 'import { equal } from "node:assert/strict";
+          import all, { LockstepError } from "lockstep-client";
+          import { startNode } from "lockstep-client/testing";
+          import required from "./required.cjs";
+          equal(LockstepError, required);
+          equal(all.LockstepError, required);
+          equal(typeof startNode, "function");' > classes.mjs
+        bundle() {
+          "$TOP/clients/node/node_modules/.bin/esbuild" "$1.mjs" --bundle --platform=node \\
+            "--format=$2" "--outfile=../$1.${2/esm/mjs}"
+          node "../$1.${2/esm/mjs}"
+        }
+        bundle classes esm
+        bundle classes cjs
+        bundle main esm
+        """;
+    NodeJs.OLDEST.shell(folder).with(variables).run(script);
+    assertEquals("done", client.kv().get("jobs/last").orElseThrow().value().text());
+  }
+
+  @Test
   void newGoProjectRunsTheManualsTestsAndLeavesTheOtherNodeAlone() throws Exception {
     copyFirstExample("how-to/test-your-service.md", "go", "backup_test.go");
     String script =
