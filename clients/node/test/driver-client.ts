@@ -3,7 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import { systemClock } from "../src/clock.js";
 import { escapeName, Lockstep, LockstepError, type Work } from "../src/index.js";
 import { SYSTEM } from "../src/settings.js";
-import type { Command } from "./driver-protocol.js";
+import { BUSY, type Command } from "./driver-protocol.js";
 import { Task } from "./driver-task.js";
 
 const clock = systemClock();
@@ -95,11 +95,16 @@ export class DrivenClient {
     throw new Error(`unknown command ${command.do}`);
   }
 
-  hold(command: Command, work: Work<void>, signal?: AbortSignal): Promise<void> {
+  async hold(command: Command, work: Work<void>, signal?: AbortSignal): Promise<void> {
     const { kind, name, endless, wait_ms = 0 } = command;
     const options = { ttlMs: command.ttl_ms, waitMs: endless ? undefined : wait_ms, signal };
     if (kind === "election") return this.lockstep.withLeadership(name, options, work);
     if (kind === "semaphore") return this.lockstep.withPermit(name, { ...options, limit: 1 }, work);
+    if (kind === "locks") return this.lockstep.withLocks([name, `${name}-2`], options, work);
+    if (kind === "once") {
+      if (await this.lockstep.once(name, { ...options, period: "p" }, work)) return;
+      throw BUSY;
+    }
     assert.match(kind, /^(lock|shared)$/);
     return this.lockstep.withLock(name, { ...options, shared: kind === "shared" }, work);
   }

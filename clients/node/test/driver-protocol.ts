@@ -16,6 +16,8 @@ export interface Command
 export const OWN_FAILURE = new Error("the program's own failure");
 export const INTERRUPT = new Error("the program's own interrupt");
 
+export const BUSY = new Error("another client runs the period, or has done it");
+
 export function bootMs(): number {
   return Math.round(uptime() * 1000);
 }
@@ -27,6 +29,7 @@ export function emit(message: object): void {
 export function describe(error: unknown): { error: string; outcome?: string; detail?: string } {
   if (error === OWN_FAILURE) return { error: "own" };
   if (error === INTERRUPT) return { error: "cancelled" };
+  if (error === BUSY) return { error: "busy", outcome: "not_applied" };
   if (!(error instanceof LockstepError)) return { error: String(error) };
   const { code, outcome, message } = error;
   return { error: code === "lock-held" ? "busy" : code, outcome, detail: message };

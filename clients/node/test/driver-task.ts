@@ -56,13 +56,14 @@ export class Task {
   }
 
   async use(command: Command): Promise<object> {
-    const result = { raised: [] as string[], caught: [] as string[] };
+    const result = { raised: [] as string[], caught: [] as string[], work_done: false };
     const block = async ({ signal }: Grant) => {
       this.#report("entered", { block: (this.#block = 1), before: "held", stops: true });
       if (!signal.aborted) await Promise.race([this.#left, once(signal, "abort")]);
       this.#block = 0;
       signal.throwIfAborted();
-      if (command.block !== "throw") return;
+      result.work_done = command.block !== "throw";
+      if (result.work_done) return;
       result.raised.push("exception");
       throw OWN_FAILURE;
     };

@@ -3,11 +3,11 @@ import { createInterface } from "node:readline";
 import { DrivenClient } from "./driver-client.js";
 import { describe, emit, type Command } from "./driver-protocol.js";
 
+const PARTS = ["shared", "locks", "semaphore", "election", "once", "watch", "tls", "move"];
 const clients = new Map<string, DrivenClient>();
 
 async function perform(command: Command): Promise<unknown> {
-  if (command.do === "ping")
-    return { parts: ["shared", "semaphore", "election", "watch", "tls", "move"] };
+  if (command.do === "ping") return { parts: PARTS };
   if (command.do !== "connect") return clients.get(command.client)?.perform(command);
   clients.set(command.client, new DrivenClient(command));
 }

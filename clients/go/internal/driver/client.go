@@ -109,6 +109,14 @@ func (c *client) hold(ctx context.Context, cmd command, work lockstep.Work) erro
 		return c.WithLock(ctx, cmd.Name, work, options...)
 	case "shared":
 		return c.WithLock(ctx, cmd.Name, work, append(options, lockstep.Shared())...)
+	case "locks":
+		return c.WithLocks(ctx, []string{cmd.Name, cmd.Name + "-2"}, work, options...)
+	case "once":
+		ran, err := c.OnceFor(ctx, cmd.Name, "p", work, options...)
+		if !ran && err == nil {
+			return lockstep.ErrBusy
+		}
+		return err
 	case "semaphore":
 		return c.WithPermit(ctx, cmd.Name, 1, work, options...)
 	case "election":

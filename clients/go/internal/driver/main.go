@@ -61,7 +61,7 @@ func main() {
 func perform(cmd command, result message) error {
 	switch cmd.Do {
 	case "ping":
-		result["parts"] = []string{"shared", "semaphore", "election", "watch", "tls", "move"}
+		result["parts"] = []string{"shared", "locks", "semaphore", "election", "once", "watch", "tls", "move"}
 		return nil
 	case "connect":
 		c, err := connect(cmd)

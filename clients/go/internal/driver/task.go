@@ -164,7 +164,9 @@ func (t *task) use(cmd command, result message) (err error) {
 			}
 		}
 		if cmd.Block != "throw" {
-			return ctx.Err()
+			err := ctx.Err()
+			result["work_done"] = err == nil
+			return err
 		}
 		if result["raised"] = []string{"exception"}; cmd.Form%2 == 1 {
 			panic(errOwn)

@@ -89,7 +89,9 @@ class ConformanceIT {
   /** The test names the parts too, so it fails if a driver declares fewer. */
   private static Suite.Client smallClient(String prefix, List<String> driver, List<Long> seeds)
       throws IOException {
-    Parts parts = new Parts(Set.of("shared", "semaphore", "election", "watch", "tls", "move"));
+    Parts parts =
+        new Parts(
+            Set.of("shared", "locks", "semaphore", "election", "once", "watch", "tls", "move"));
     Suite.Client all = client(prefix, driver, seeds, _ -> true);
     List<Scenario> own =
         all.scenarios().stream().filter(s -> parts.missingFor(s).isEmpty()).toList();
