@@ -117,7 +117,9 @@ public interface LockBuilder {
    * <p>Prefer {@link #runAsync}, which cannot leak the grant. Here, a function that has got the
    * grant must close it. The client releases it only if each stage whose function would get it has
    * ended first, and nothing else waits. {@code exceptionally}, {@code whenComplete} and {@code
-   * copy} pass the grant on, so the stages after them decide.
+   * copy} pass the grant on, so the stages after them decide. If you have made a copy, and read
+   * this future with {@code join}, {@code get} or {@code copy} after such a release, the client
+   * acquires again.
    */
   default CompletableFuture<Grant> acquireAsync(Duration wait) {
     throw Defaults.unsupported(this, "acquireAsync");

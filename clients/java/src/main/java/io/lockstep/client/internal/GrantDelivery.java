@@ -4,7 +4,6 @@ import io.lockstep.client.Grant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,20 +12,31 @@ import org.jspecify.annotations.Nullable;
  * Passes the result of an acquire to a future. The JDK skips the function of a stage that has
  * ended, also while it waits for an executor. If no function is left, the client releases the
  * grant.
+ *
+ * <p>A program that has waited on a copy may or may not read the original later. So the client
+ * releases the grant then too, and a later read starts a second acquire.
  */
 final class GrantDelivery {
   private final ReentrantLock lock = new ReentrantLock();
   private final GrantStage future = new GrantStage(this, false);
+  private final Supplier<GrantStage> repeat;
 
   /** The grant, from its arrival until the program has it. */
   private @Nullable HeldGrant offered;
 
   private boolean withdrawn;
 
-  private GrantDelivery() {}
+  /** Whether a read of the future starts the second acquire. */
+  private boolean mayRepeat;
 
-  static CompletableFuture<Grant> start(Threads threads, Callable<HeldGrant> acquire) {
-    GrantDelivery delivery = new GrantDelivery();
+  private @Nullable GrantStage repeated;
+
+  private GrantDelivery(Supplier<GrantStage> repeat) {
+    this.repeat = repeat;
+  }
+
+  static GrantStage start(Threads threads, Callable<HeldGrant> acquire) {
+    GrantDelivery delivery = new GrantDelivery(() -> start(threads, acquire));
     AsyncCalls.start(threads, acquire, delivery.future.waiting, delivery::deliver);
     return delivery.future;
   }
@@ -60,7 +70,28 @@ final class GrantDelivery {
       return Optional.empty();
     }
     withdrawn = true;
+    mayRepeat = future.hasCopy();
     return Optional.of(offered);
+  }
+
+  /** Returns the second acquire for a reader of this stage, if the reader can have one. */
+  Optional<GrantStage> repeatFor(GrantStage stage) {
+    return locked(
+        () -> {
+          if (stage.equals(future) && mayRepeat && repeated == null) {
+            repeated = repeat.get();
+          }
+          return Optional.ofNullable(stage.equals(future) ? repeated : null);
+        });
+  }
+
+  /** Rules a second acquire out, or returns the one that has begun. */
+  Optional<GrantStage> endRepeatFor(GrantStage stage) {
+    return locked(
+        () -> {
+          mayRepeat &= !stage.equals(future);
+          return repeatFor(stage);
+        });
   }
 
   /** Records that the program has the value of a stage, unless the client has withdrawn it. */

@@ -3,6 +3,7 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Grant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -66,6 +67,10 @@ final class GrantStage extends CompletableFuture<Grant> {
         || relays.stream().anyMatch(GrantStage::hasOtherWaiters);
   }
 
+  boolean hasCopy() {
+    return relays.stream().anyMatch(relay -> relay.isCopy);
+  }
+
   private <U> CompletableFuture<U> follow(CompletableFuture<U> stage) {
     takers.add(stage);
     stage.whenComplete((result, failure) -> delivery.withdrawIfUnwanted());
@@ -110,7 +115,16 @@ final class GrantStage extends CompletableFuture<Grant> {
 
   @Override
   public CompletableFuture<Grant> copy() {
-    return relay(super.copy(), true);
+    return delivery
+        .repeatFor(this)
+        .map(GrantStage::copy)
+        .orElseGet(() -> relay(super.copy(), true));
+  }
+
+  @Override
+  public boolean cancel(boolean mayInterrupt) {
+    boolean cancelled = super.cancel(mayInterrupt);
+    return delivery.endRepeatFor(this).map(second -> second.cancel(mayInterrupt)).orElse(cancelled);
   }
 
   @Override
@@ -127,23 +141,35 @@ final class GrantStage extends CompletableFuture<Grant> {
 
   @Override
   public Grant get() throws InterruptedException, ExecutionException {
-    return take(super.get());
+    try {
+      return take(super.get());
+    } catch (CancellationException e) {
+      return delivery.repeatFor(this).orElseThrow(() -> e).get();
+    }
   }
 
   @Override
   public Grant get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return take(super.get(timeout, unit));
+    try {
+      return take(super.get(timeout, unit));
+    } catch (CancellationException e) {
+      return delivery.repeatFor(this).orElseThrow(() -> e).get(timeout, unit);
+    }
   }
 
   @Override
   public Grant join() {
-    return take(super.join());
+    try {
+      return take(super.join());
+    } catch (CancellationException e) {
+      return delivery.repeatFor(this).orElseThrow(() -> e).join();
+    }
   }
 
   @Override
   public Grant getNow(Grant valueIfAbsent) {
-    return isDone() ? join() : valueIfAbsent;
+    return isDone() ? take(super.join()) : valueIfAbsent;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.lockstep.client.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -85,10 +86,14 @@ public final class LeaseClient implements Leases {
     return timer;
   }
 
-  /** Returns the condition under which the closing of the client must wait no longer. */
+  /**
+   * Returns the condition under which the closing of the client must wait no longer. A grant that
+   * is lost already does not count, because haste cannot save it.
+   */
   BooleanSupplier urgency() {
     List<LeaseTimer> timers = renewer.timersAtRisk();
-    return () -> work.isEndangered() || timers.stream().anyMatch(LeaseTimer::isNearDeadline);
+    Set<LeaseTimer> lost = work.lost();
+    return () -> work.isEndangered(lost) || timers.stream().anyMatch(LeaseTimer::isNearDeadline);
   }
 
   long heldGrants() {

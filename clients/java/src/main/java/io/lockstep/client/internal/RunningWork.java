@@ -1,8 +1,11 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Grant.State;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
 
 /** The grants under which the client runs work. They outlast the client until the work ends. */
 final class RunningWork {
@@ -29,16 +32,27 @@ final class RunningWork {
     return running.containsKey(timer);
   }
 
-  /** Whether some work goes on although its grant is lost or about to be. */
-  boolean isEndangered() {
-    return running.entrySet().stream()
-        .anyMatch(work -> work.getValue().ended.getCount() > 0 && work.getKey().isEndangered());
+  /** Returns the grants that are lost. */
+  Set<LeaseTimer> lost() {
+    return running.keySet().stream()
+        .filter(timer -> timer.state() == State.LOST)
+        .collect(Collectors.toSet());
   }
 
-  /** Waits for the work of other threads. */
+  /** Whether some work goes on although its grant is lost or about to be. */
+  boolean isEndangered(Set<LeaseTimer> except) {
+    return running.entrySet().stream()
+        .filter(work -> work.getValue().ended.getCount() > 0 && !except.contains(work.getKey()))
+        .anyMatch(work -> work.getKey().isEndangered());
+  }
+
+  /** Waits for the work of other threads. Work without its grant must not delay an exit. */
   void await(CloseWait wait, Log log) {
-    for (Work work : running.values()) {
-      if (!wait.until(() -> work.ended.getCount() == 0 || CloseWait.dependsOnCaller(work.thread))) {
+    for (Map.Entry<LeaseTimer, Work> entry : running.entrySet()) {
+      Work work = entry.getValue();
+      if (entry.getKey().state() != State.LOST
+          && !wait.until(
+              () -> work.ended.getCount() == 0 || CloseWait.dependsOnCaller(work.thread))) {
         log.warn(
             work.subject
                 + " stays held until its work ends, although the client is closed."

@@ -115,6 +115,77 @@ class GrantReceiversTest {
     assertTrue(future.join().isHeld());
   }
 
+  private CompletableFuture<Grant> releasedAfterItsCopyHasTimedOut() {
+    CompletableFuture<Grant> future = acquireAsync();
+    assertFalse(
+        future
+            .copy()
+            .orTimeout(1, TimeUnit.MILLISECONDS)
+            .handle((grant, _) -> grant != null)
+            .join());
+    free.countDown();
+    node.awaitRequest(RELEASE);
+    return future;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"join", "get", "get with a timeout", "copy"})
+  void originalGivesAGrantAfterItsCopyHasHandledATimeout(String read) throws Exception {
+    CompletableFuture<Grant> future = releasedAfterItsCopyHasTimedOut();
+
+    Grant grant =
+        switch (read) {
+          case "join" -> future.join();
+          case "get" -> future.get();
+          case "copy" -> future.copy().join();
+          default -> future.get(1, TimeUnit.HOURS);
+        };
+
+    assertTrue(grant.isHeld());
+    assertSame(grant, future.join());
+    assertFalse(future.cancel(true));
+  }
+
+  @Test
+  void cancelledOriginalAcquiresNothing() {
+    CompletableFuture<Grant> future = releasedAfterItsCopyHasTimedOut();
+
+    assertTrue(future.cancel(true));
+
+    assertThrows(CancellationException.class, future::join);
+    assertEquals(RELEASE, node.lines().getLast());
+  }
+
+  @Test
+  void closeWaitsForOtherWorkButNotForTheTaskOfALostGrant() throws Exception {
+    free.countDown();
+    Client patient =
+        new Client(node.settings().clock(now::get).timeout(Duration.ofHours(1)).build(Map.of()));
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    CompletableFuture<Boolean> hung =
+        patient.lock("hung").callAsync(Duration.ZERO, grant -> received.add(grant) && end.join());
+    Waits.until(() -> received.size() == 1);
+    ((HeldGrant) received.getFirst()).timer.lose("by the test.");
+    Thread closer = Thread.ofPlatform().unstarted(patient::close);
+    LockBuilder.Task cleansUp =
+        _ -> {
+          closer.start();
+          assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+          Waits.until(() -> !closer.isAlive() || closer.getState() == Thread.State.TIMED_WAITING);
+          assertTrue(closer.isAlive());
+        };
+
+    GrantLostException stop =
+        assertThrows(
+            GrantLostException.class, () -> patient.lock("a").run(Duration.ZERO, cleansUp));
+    closer.join();
+
+    assertNull(stop.getCause());
+    assertTrue(node.lines().contains(RELEASE));
+    assertFalse(hung.isDone());
+    end.complete(true);
+  }
+
   @Test
   void closeStopsWaitingForATaskShortlyBeforeItsDeadline() throws Exception {
     node.script = seen -> seen.line().endsWith(":renew") ? Reply.DROP : Reply.granted("L");
