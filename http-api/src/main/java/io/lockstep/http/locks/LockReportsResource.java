@@ -74,7 +74,11 @@ public final class LockReportsResource {
       SpanScan.Report report =
           isTimeline
               ? new Timeline(since, until == 0 ? SpanScan.nowMillis(view) : until, limit, byName)
-              : new WaitRanking(since, until == 0 ? Long.MAX_VALUE : until, limit);
+              : new WaitRanking(
+                  since,
+                  until == 0 ? Long.MAX_VALUE : until,
+                  limit,
+                  scope.kind() == LockKind.ELECTION);
       new SpanScan(exchange, view, scope, since, report).run();
     };
   }

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Finds the names with the greatest total time of waits in a period. A standby waits for hours
- * without any harm, so the waits that begin and end within the period decide first.
+ * Finds the names with the greatest total time of waits in a period. The standby of an election
+ * waits for hours without any harm, so there the waits that begin and end within the period decide
+ * first.
  */
 final class WaitRanking implements SpanScan.Report {
   /** Of more names, the ranking forgets the cheaper half. */
@@ -33,9 +34,11 @@ final class WaitRanking implements SpanScan.Report {
   private final long sinceMillis;
   private final long untilMillis;
   private final int limit;
+  private final boolean hasStandbys;
   private boolean isExact = true;
 
-  WaitRanking(long sinceMillis, long untilMillis, int limit) {
+  WaitRanking(long sinceMillis, long untilMillis, int limit, boolean hasStandbys) {
+    this.hasStandbys = hasStandbys;
     this.untilMillis = untilMillis;
     this.sinceMillis = sinceMillis;
     this.limit = limit;
@@ -67,7 +70,7 @@ final class WaitRanking implements SpanScan.Report {
   private Stream<Total> ranked() {
     return totals.values().stream()
         .sorted(
-            Comparator.<Total>comparingLong(total -> -total.withinMillis)
+            Comparator.<Total>comparingLong(total -> hasStandbys ? -total.withinMillis : 0)
                 .thenComparingLong(total -> -total.millis));
   }
 

@@ -176,7 +176,8 @@ class LockReportsTest {
   @Test
   void reportsOfVeryManyGrantsStaySmallAndKeepTheOneThatMatters() throws IOException {
     List<SpanScan.Report> reports =
-        List.of(new Timeline(1, 1_000_001, 40, false), new WaitRanking(1, Long.MAX_VALUE, 1));
+        List.of(
+            new Timeline(1, 1_000_001, 40, false), new WaitRanking(1, Long.MAX_VALUE, 1, false));
     JsonWriter json = new JsonWriter(1_000).begin();
     for (SpanScan.Report report : reports) {
       for (int i = 0; i < 100_000; i++) {
@@ -220,14 +221,33 @@ class LockReportsTest {
   }
 
   @Test
-  void standbyRanksBelowAShorterWaitThatHasEnded() throws IOException {
+  void standbyOfAnElectionRanksBelowAShorterWaitThatHasEnded() throws IOException {
     users.mode(AuthMode.OFF);
-    acquire("leader", "active");
-    acquire("leader", "standby");
-    acquire("hot", "holder");
-    assertEquals(423, http.post("/v1/locks/hot:acquire", "{\"wait\":\"20ms\"}").status());
+    for (String name : List.of("calm", "calm", "hot")) {
+      String body = "{\"ttl\":\"1h\",\"keep\":true,\"queue_ttl\":\"1h\"}";
+      assertEquals(2, http.post("/v1/elections/" + name + ":campaign", body).status() / 100);
+    }
+    assertEquals(423, http.post("/v1/elections/hot:campaign", "{\"wait\":\"20ms\"}").status());
 
-    assertEquals(List.of("hot", "leader"), get("/v1/lock-reports/top").findValuesAsText("name"));
-    assertEquals(0, get("/v1/lock-reports/top?until_time=1h").get("items").size());
+    String top = "/v1/lock-reports/top?kind=election";
+    assertEquals(List.of("hot", "calm"), get(top).findValuesAsText("name"));
+    assertEquals(0, get(top + "&until_time=1h").get("items").size());
+  }
+
+  @Test
+  void waitersBehindAHungHolderRankAboveShortWaitsThatHaveEnded() throws IOException {
+    users.mode(AuthMode.OFF);
+    for (int i = 0; i <= 30; i++) {
+      acquire("jam", "o" + i);
+    }
+    for (int i = 0; i < 25; i++) {
+      acquire("l" + i, "holder");
+      assertEquals(423, http.post("/v1/locks/l" + i + ":acquire", "{\"wait\":\"5ms\"}").status());
+    }
+
+    JsonNode first = get("/v1/lock-reports/top?limit=20").at("/items/0");
+
+    assertEquals("jam", first.get("name").asText());
+    assertEquals(30, first.get("waiting").asInt());
   }
 }

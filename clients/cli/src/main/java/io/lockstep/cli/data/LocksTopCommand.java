@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 
 /** {@code lockstep locks top}. */
 @Command(
-    description = "List the locks that have cost the most waiting time. Standbys come last.",
+    description = "List the locks that have cost the most waiting time.",
     footer = "Example: lockstep locks top --since 12h --prefix orders/")
 public final class LocksTopCommand extends ClusterCommand {
   @Option(
