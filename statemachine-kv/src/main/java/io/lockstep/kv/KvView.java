@@ -155,6 +155,11 @@ public final class KvView {
     return state.usedBytes();
   }
 
+  /** See {@link State#bytesAddedAt}. */
+  public long bytesAddedAt(int level) {
+    return state.bytesAddedAt(level);
+  }
+
   public Usage usage() {
     return new Usage(state, knownMillis());
   }

@@ -106,6 +106,7 @@ public final class ClusterResource {
         .field("cluster_time_ms", view.clusterTimeMillis())
         .field("revision", view.revision())
         .field("oldest_revision", view.compactedRevision() + 1)
+        .field("oldest_complete_revision", view.events().grantsCompacted() + 1)
         .field("lease_reads", status.membership().leaseReads())
         .field("lease_ms", status.membership().leaseMillis());
     long oldestTime = view.events().oldestTimeMillis();

@@ -19,6 +19,7 @@ import io.lockstep.service.MemberReports;
 import io.lockstep.service.MemberReports.Blocking;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** {@code POST /v1/cluster:upgrade}: raises the cluster's {@link Level}. */
 public final class UpgradeResource {
@@ -63,14 +64,15 @@ public final class UpgradeResource {
       return;
     }
     List<Blocking> blocking = reports.blocking(level);
-    if (blocking.isEmpty()) {
+    Problem refusal = blocking.isEmpty() ? quotaRefusal(view, level) : tooOld(level, blocking);
+    if (refusal == null) {
       mutations.submit(
           exchange,
           new Command.RaiseLevel(level),
           json,
           (x, applied, result) -> answer(x, applied.revision(), level));
     } else {
-      exchange.problem(tooOld(level, blocking));
+      exchange.problem(refusal);
     }
   }
 
@@ -84,6 +86,28 @@ public final class UpgradeResource {
       return Level.FIFTH;
     }
     return supported > view.level() ? supported : Math.min(view.level() + 1, Level.NEWEST);
+  }
+
+  /** A higher level can count more of the state. Returns null if the quota has room for that. */
+  private static @Nullable Problem quotaRefusal(KvView view, int level) {
+    long quota = view.limits().quotaBytes();
+    long added = view.bytesAddedAt(level);
+    long history = view.events().weightBytes();
+    long withoutHistory = view.usedBytes() - history + added;
+    long used = withoutHistory + Math.min(history, view.limits().historyBytesMax());
+    if (quota == 0 || added == 0 || used <= quota) {
+      return null;
+    }
+    // The history takes a quarter of the new quota, and the state needs some room to grow.
+    long mebibytes = ((withoutHistory + withoutHistory / 2) >> 20) + 1;
+    return Problem.of(
+            ProblemCode.QUOTA_EXCEEDED,
+            ("level %s counts more of the state, which would then exceed the quota by %s %%."
+                    + " The state and its history need a quota of %3$s MiB: if each node has twice"
+                    + " that heap, run 'lockstep limits set quota_bytes=%3$sMiB', and upgrade again")
+                .formatted(level, Math.ceilDiv((used - quota) * 100, quota), mebibytes))
+        .with("used", used)
+        .with("limit", quota);
   }
 
   private static Problem tooOld(int level, List<Blocking> blocking) {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.LabelledLeases;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestNetwork;
@@ -15,6 +17,8 @@ import io.lockstep.kv.command.Level;
 import io.lockstep.raft.NodeId;
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -81,6 +85,24 @@ class UpgradeTest {
     Response unknown = http.post(UPGRADE, "{\"level\":9}");
     assertEquals(409, unknown.status(), unknown::text);
     assertEquals("[\"n1\",\"n2\",\"n3\"]", unknown.json().path("members").toString());
+  }
+
+  @Test
+  void upgradeThatWouldExceedTheQuotaNamesOneThatIsEnough() throws IOException {
+    try (HttpTestNode node = LabelledLeases.startNode()) {
+      RawHttpClient http = node.client();
+
+      Response refused = http.post(UPGRADE, "");
+
+      assertEquals("quota-exceeded", refused.json().path("code").asText(), refused::text);
+      assertEquals(Level.SIXTH, node.coordinator.view().level());
+      Matcher command =
+          Pattern.compile("'lockstep limits set quota_bytes=(\\d+)MiB'").matcher(refused.text());
+      assertTrue(command.find(), refused::text);
+      Compaction.setQuota(node, Long.parseLong(command.group(1)) << 20);
+      assertEquals(Level.NEWEST, http.post(UPGRADE, "").json().path("level").asInt());
+      assertEquals(200, http.post("/v1/locks/a:acquire", "{}").status());
+    }
   }
 
   private static void assertOnlyPlainGuardsWork(RawHttpClient http) throws IOException {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.LabelledLeases;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestCertificates;
@@ -431,6 +432,9 @@ class ContractTest {
       for (Operation operation : operationsWithStatus(507)) {
         requestExample(node.client(), operation, "Request-Timeout: 100ms");
       }
+    }
+    try (HttpTestNode node = LabelledLeases.startNode()) {
+      contract.request(node.client(), 507, "POST", "/v1/cluster:upgrade", "");
     }
   }
 

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.http.fixture.Compaction;
+import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
+import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.RawHttpClient.Stream;
 import io.lockstep.http.fixture.Waiting;
@@ -76,6 +78,33 @@ class WatchGapTest {
       }
       checkResumption(first + frames.size() - 1, compacted + 1, last);
       Waiting.until("the watch has ended", () -> LONE.node().http.stats().watches() == 0);
+    }
+  }
+
+  @Test
+  void watchOfLocksCanBeginAtTheOldestCompleteRevision() throws Exception {
+    try (HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0))) {
+      RawHttpClient http = node.client();
+      Compaction.lowerRevisionsMin(node, 1);
+      http.put("/v1/kv/k", "v");
+      for (int i = 0; i < 10; i++) {
+        http.post("/v1/locks/l" + i + ":acquire", "{}");
+      }
+      Compaction.compactGrantsTo(node, 6);
+
+      JsonNode cluster = http.get("/v1/cluster").json();
+
+      long complete = cluster.get("oldest_complete_revision").asLong();
+      assertTrue(cluster.get("oldest_revision").asLong() < complete, cluster::toString);
+      String watch = "/v1/watch/l?prefix&kind=lock&from=";
+      assertEquals(410, http.get(watch + (complete - 1), LINES).status());
+      try (Stream locks = new Stream(http.connect(), watch + complete, LINES)) {
+        Frame frame = frame(locks.next(), LINES);
+        while (frame.event().equals("progress")) {
+          frame = frame(locks.next(), LINES);
+        }
+        assertEquals(complete, frame.data().get("revision").asLong());
+      }
     }
   }
 

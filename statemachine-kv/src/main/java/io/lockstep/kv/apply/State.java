@@ -165,6 +165,12 @@ public record State(
         + surchargeBytes(level, leases, locks, tree, access.table());
   }
 
+  /** The bytes by which {@link #usedBytes} grows if the cluster gets this higher level. */
+  public long bytesAddedAt(int higher) {
+    return surchargeBytes(higher, leases, locks, tree, access.table())
+        - surchargeBytes(level, leases, locks, tree, access.table());
+  }
+
   static long surchargeBytes(
       int level, LeaseTable leases, LockTable locks, Tree tree, AccessTable access) {
     return level < Level.SEVENTH
