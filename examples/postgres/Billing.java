@@ -38,21 +38,24 @@ public final class Billing {
   }
 
   private LocalDate lastBilled(LocalDate ifNone) throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement query = connection.prepareStatement("SELECT max(day) FROM billed");
-        ResultSet row = query.executeQuery()) {
-      row.next();
-      return Objects.requireNonNullElse(row.getObject(1, LocalDate.class), ifNone);
+    try (Connection connection = database.getConnection()) {
+      limitSilence(connection);
+      try (PreparedStatement query = connection.prepareStatement("SELECT max(day) FROM billed");
+          ResultSet row = query.executeQuery()) {
+        row.next();
+        return Objects.requireNonNullElse(row.getObject(1, LocalDate.class), ifNone);
+      }
     }
   }
 
   /** After a failure, the closing of the connection rolls the transaction back. */
   private void bill(LocalDate day, long token) {
     try (Connection connection = database.getConnection()) {
+      limitSilence(connection);
       connection.setAutoCommit(false);
       // A paused replica would keep its row locks, and so block the one that takes over.
       update(connection, "SET LOCAL idle_in_transaction_session_timeout = " + ttl.toMillis());
-      update(connection, "SET LOCAL statement_timeout = '1min'");
+      update(connection, "SET LOCAL statement_timeout = " + 4 * ttl.toMillis());
       if (update(
               connection,
               "UPDATE job_fence SET token = ? WHERE job = 'billing' AND token <= ?",
@@ -68,6 +71,11 @@ public final class Billing {
     } catch (SQLException e) {
       throw new IllegalStateException("The billing of " + day + " has failed. Run it again.", e);
     }
+  }
+
+  /** Only the server enforces statement_timeout, so a silent link needs a limit on this side. */
+  private void limitSilence(Connection connection) throws SQLException {
+    connection.setNetworkTimeout(Runnable::run, Math.toIntExact(5 * ttl.toMillis()));
   }
 
   private static int update(Connection connection, String sql, Object... values)

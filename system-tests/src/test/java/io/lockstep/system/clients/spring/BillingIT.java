@@ -2,6 +2,7 @@ package io.lockstep.system.clients.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockstep.client.Lockstep;
 import io.lockstep.example.Billing;
@@ -14,6 +15,7 @@ import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,12 +28,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Kills and pauses a replica of the example before each step of its transaction. */
@@ -82,6 +88,8 @@ class BillingIT {
             }
           }
         }
+        day = day.plusDays(1);
+        takeOverFromASilentLink(client, port, day);
         ResultSet counts = sql.executeQuery("SELECT count(*), count(DISTINCT day) FROM invoices");
         counts.next();
         assertEquals(
@@ -89,6 +97,40 @@ class BillingIT {
             List.of(counts.getLong(1), counts.getLong(2)));
       }
       server.stop().ok();
+    }
+  }
+
+  /** A paused server process sends nothing and enforces no timeout, as behind a silent link. */
+  private static void takeOverFromASilentLink(Lockstep client, String port, LocalDate day)
+      throws Exception {
+    CompletableFuture<Integer> paused = new CompletableFuture<>();
+    DataSource silent =
+        proxy(
+            DataSource.class,
+            (_, _, _) -> {
+              Connection real = database(port).getConnection();
+              int pid = real.unwrap(PGConnection.class).getBackendPID();
+              return withFault(
+                  real,
+                  "UPDATE job_fence",
+                  () -> {
+                    signal("STOP", pid);
+                    paused.complete(pid);
+                  });
+            });
+    FutureTask<?> cutOff =
+        new FutureTask<>(
+            () ->
+                assertThrows(
+                    IllegalStateException.class,
+                    () -> new Billing(client, silent, TTL).catchUp(day)));
+    Thread.ofPlatform().daemon().start(cutOff);
+    int pid = paused.get();
+    try {
+      new Billing(client, database(port), Program.BOUND).catchUp(day);
+      cutOff.get();
+    } finally {
+      signal("CONT", pid);
     }
   }
 
@@ -110,13 +152,19 @@ class BillingIT {
         proxy(
             DataSource.class,
             (_, _, _) ->
-                withFault(database(arguments[1]).getConnection(), arguments[3], arguments[4]));
+                withFault(
+                    database(arguments[1]).getConnection(),
+                    arguments[3],
+                    () -> {
+                      System.out.println(arguments[3]);
+                      signal(arguments[4], ProcessHandle.current().pid());
+                    }));
     new Billing(
             Lockstep.builder().environment(Map.of()).endpoints(arguments[0]).build(), faulty, TTL)
         .catchUp(LocalDate.parse(arguments[2]));
   }
 
-  private static Connection withFault(Connection real, String step, String signal) {
+  private static Connection withFault(Connection real, String step, Executable fault) {
     AtomicBoolean armed = new AtomicBoolean();
     return proxy(
         Connection.class,
@@ -124,10 +172,13 @@ class BillingIT {
           armed.compareAndSet(false, method.getName().equals("setAutoCommit"));
           if ((method.getName() + Arrays.toString(values)).contains(step)
               && armed.getAndSet(false)) {
-            System.out.println(step);
-            signal(signal, ProcessHandle.current().pid());
+            fault.execute();
           }
-          return method.invoke(real, values);
+          try {
+            return method.invoke(real, values);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
         });
   }
 
