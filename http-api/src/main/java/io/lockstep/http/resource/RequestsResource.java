@@ -80,6 +80,12 @@ public final class RequestsResource {
       json.field("state", granted.name().kind() == LockKind.ELECTION ? "elected" : "held")
           .field("token", granted.token())
           .field("lease", granted.lease().toString());
+    } else if (result instanceof Result.PeriodClaimed claimed) {
+      json.field("token", claimed.token()).field("lease", claimed.lease().toString());
+    } else if (result instanceof Result.WorkerLeased leased) {
+      json.field("lease", leased.lease().toString());
+    } else if (result instanceof Result.GroupJoined joined) {
+      json.field("lease", joined.lease().toString());
     } else if (result instanceof Result.TtlKeyPut put && put.meta().lease() != null) {
       json.field("lease", put.meta().lease().toString());
     } else if (result instanceof Result.LockQueued queued) {

@@ -11,6 +11,7 @@ import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -360,5 +361,22 @@ class IdempotencyTest {
     }
     Response again = http.put("/v1/kv/uncertain", "x", "Idempotency-Key: uncertain");
     assertEquals(201, again.status(), again.text());
+  }
+
+  @Test
+  void outcomeNamesEachLeaseThatItsRequestHasCreated() throws Exception {
+    Map<String, String> bodies =
+        Map.of(
+            "once/lost:claim", "{\"period\":\"p\"}",
+            "worker-ids/lost:lease", "{\"bits\":4}",
+            "shards/lost:join", "{\"count\":1,\"worker\":\"w\"}");
+    for (Map.Entry<String, String> request : bodies.entrySet()) {
+      String key = request.getKey().replaceAll(".*:", "lost-");
+      Response first =
+          http.post("/v1/" + request.getKey(), request.getValue(), "Idempotency-Key: " + key);
+      assertEquals(2, first.status() / 100, first::text);
+      assertEquals(
+          first.json().required("lease"), http.get("/v1/requests/" + key).json().get("lease"));
+    }
   }
 }
