@@ -35,9 +35,12 @@ export class Task {
 
   acquire(command: Command): Promise<object> {
     return new Promise((resolve, reject) => {
-      this.#ended = this.#hold(command, () => {
+      this.#ended = this.#hold(command, async () => {
         resolve(this.inspect());
-        return this.#left;
+        await this.#left;
+        if (command.kind === "once") throw OWN_FAILURE; // A release leaves the period open.
+      }).catch((error: unknown) => {
+        if (error !== OWN_FAILURE) throw error;
       });
       this.#ended.catch(reject);
     });

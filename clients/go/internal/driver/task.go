@@ -12,8 +12,9 @@ import (
 )
 
 var (
-	errOwn       = errors.New("the program's own failure")
-	errInterrupt = errors.New("the program's own interrupt")
+	errUnfinished = errors.New("the work of the period is unfinished")
+	errOwn        = errors.New("the program's own failure")
+	errInterrupt  = errors.New("the program's own interrupt")
 )
 
 // A task is the program behind one handle.
@@ -107,11 +108,18 @@ func (t *task) reportDeadline(event string, known time.Duration) time.Duration {
 func (t *task) acquire(cmd command, result message) error {
 	held := make(chan string)
 	go func() {
-		t.ended <- t.hold(cmd, func(context.Context) error {
+		err := t.hold(cmd, func(context.Context) error {
 			held <- t.state()
 			<-t.left
+			if cmd.Kind == "once" {
+				return errUnfinished // A release leaves the period open.
+			}
 			return nil
 		})
+		if err == errUnfinished {
+			err = nil
+		}
+		t.ended <- err
 	}()
 	select {
 	case result["state"] = <-held:
