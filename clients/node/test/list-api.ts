@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import ts from "typescript";
-import * as values from "../src/index.js";
+import * as clientValues from "../src/index.js";
+import * as kitValues from "../src/testing.js";
 
 const index = join(__dirname, "../src/index.d.ts");
-const program = ts.createProgram([index], {
+const testing = join(__dirname, "../src/testing.d.ts");
+const program = ts.createProgram([index, testing], {
   strict: true,
   module: ts.ModuleKind.Node16,
   target: ts.ScriptTarget.ES2022,
@@ -82,17 +84,22 @@ function describeType(name: string, type: ts.Type): void {
   }
 }
 
-const source = program.getSourceFile(index);
-const client = source && checker.getSymbolAtLocation(source);
-assert.ok(client, `${index} is missing`);
-for (const exported of checker.getExportsOfModule(client)) {
-  const { name, flags } = exported;
-  const symbol = flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
-  if (name in values) {
-    console.log(`${name}: value`);
-    describe(name, checker.getTypeOfSymbol(symbol));
-  }
-  if (symbol.flags & ts.SymbolFlags.Type) {
-    describeType(name, checker.getDeclaredTypeOfSymbol(symbol));
+function list(file: string, values: object, prefix: string): void {
+  const source = program.getSourceFile(file);
+  const client = source && checker.getSymbolAtLocation(source);
+  assert.ok(client, `${file} is missing`);
+  for (const exported of checker.getExportsOfModule(client)) {
+    const { name, flags } = exported;
+    const symbol = flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+    if (name in values) {
+      console.log(`${prefix}${name}: value`);
+      describe(prefix + name, checker.getTypeOfSymbol(symbol));
+    }
+    if (symbol.flags & ts.SymbolFlags.Type) {
+      describeType(prefix + name, checker.getDeclaredTypeOfSymbol(symbol));
+    }
   }
 }
+
+list(index, clientValues, "");
+list(testing, kitValues, "testing.");

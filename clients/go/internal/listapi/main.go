@@ -1,4 +1,4 @@
-// Listapi prints the public API of the package in the working directory, for the comparison that
+// Listapi prints the public API of the client and its test kit, for the comparison that
 // clients/api/README.md describes. Each line is a fact that a user's program can depend on, so a
 // compatible change only adds lines.
 package main
@@ -16,21 +16,26 @@ import (
 )
 
 func main() {
-	client, err := importer.ForCompiler(token.NewFileSet(), "gc", compile).Import("lockstep")
+	list(".", "")
+	list("./locksteptest", "locksteptest.")
+}
+
+func list(folder, prefix string) {
+	client, err := importer.ForCompiler(token.NewFileSet(), "gc", compile).Import(folder)
 	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println("package:", client.Name())
 	for _, name := range client.Scope().Names() {
 		if token.IsExported(name) {
-			describe(name, client.Scope().Lookup(name))
+			describe(prefix+name, client.Scope().Lookup(name))
 		}
 	}
 }
 
 // compile returns the compiler's description of the package.
-func compile(string) (io.ReadCloser, error) {
-	list := exec.Command("go", "list", "-export", "-f", "{{.Export}}")
+func compile(folder string) (io.ReadCloser, error) {
+	list := exec.Command("go", "list", "-export", "-f", "{{.Export}}", folder)
 	list.Stderr = os.Stderr
 	file, err := list.Output()
 	if err != nil {
