@@ -3,8 +3,7 @@
 pytest loads this module in every run, so it imports the client only inside a fixture.
 """
 
-from collections.abc import Generator, Iterator
-from contextlib import ExitStack
+from collections.abc import Generator, Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -16,8 +15,6 @@ if TYPE_CHECKING:
 # The links live as long as their node, because a service can keep its client between tests.
 _faults_of_nodes: dict["Node", "Faults"] = {}
 _faults_in_use: list["Faults"] = []
-_nodes: list["Node"] = []
-_redirection = ExitStack()
 
 
 @pytest.fixture(scope="session")
@@ -43,37 +40,92 @@ def _faults_of(node: "Node") -> "Faults":
     return _faults_of_nodes[node]
 
 
-def _redirect() -> None:
-    from lockstep.testing._ambient import redirect
+class _Run:
+    """Decides when the clients use the test node. It exists from the first node on."""
 
-    redirect(_faults_of(_nodes[-1]).endpoint, _redirection)
+    def __init__(self) -> None:
+        from lockstep.testing._ambient import Redirection
+
+        self.redirection = Redirection()
+        self.nodes: dict[object, Node] = {}
+        # The living fixtures that have asked for the node, also through another fixture.
+        self.users: dict[object, str] = {}
+        self.test_uses_node = False
+
+    def is_among(self, fixtures: Iterable[str]) -> bool:
+        return not {"lockstep_node", *self.users.values()}.isdisjoint(fixtures)
+
+    def redirect(self) -> None:
+        if endpoints := [_faults_of(node).endpoint for node in self.nodes.values()]:
+            self.redirection.begin(endpoints[-1], endpoints)
+
+    def ensure_redirection(self) -> None:
+        if not self.redirection.is_active:
+            self.redirect()
+
+    def restore(self) -> None:
+        self.redirection.end()
+        if not self.users:
+            self.redirection.return_clients()
+
+
+_run: _Run | None = None
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_fixture_setup(fixturedef: Any) -> Generator[None, Any, None]:
+def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, None]:
     """Redirects the clients as soon as there is a node, also that of a project's own fixture."""
+    global _run
+    known = set(request.fixturenames)
+    if _run:
+        if _run.is_among(fixturedef.argnames):
+            _run.ensure_redirection()
+        _run.redirection.watch_variables()
     outcome = yield
     if fixturedef.argname == "lockstep_node" and not outcome.excinfo:
         from lockstep.testing import Node
 
         if isinstance(node := outcome.get_result(), Node):
-            _nodes.append(node)
-            fixturedef.addfinalizer(lambda: _nodes.remove(node))
-            _redirection.close()
-            _redirect()
+            _run = _run or _Run()
+            _run.nodes[fixturedef] = node
+            _run.test_uses_node = True
+            _run.redirect()
+    elif _run:
+        # The new names come from getfixturevalue.
+        is_user = _run.is_among({*fixturedef.argnames, *set(request.fixturenames) - known})
+        if is_user or _run.redirection.is_active:
+            _run.redirection.keep_changes(fixturedef)
+        if is_user:
+            _run.users[fixturedef] = fixturedef.argname
+            _run.test_uses_node = True
+            _run.ensure_redirection()
+            # This runs before the fixture's own teardown, which can follow any test.
+            request.addfinalizer(_run.ensure_redirection)
+
+
+def pytest_fixture_post_finalizer(fixturedef: Any) -> None:
+    if _run:
+        _run.redirection.forget(fixturedef)
+        if _run.nodes.pop(fixturedef, None) and not _run.nodes:
+            _run.redirection.end_refusals()
+        if _run.users.pop(fixturedef, None) and not _run.test_uses_node:
+            _run.restore()
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item: pytest.Item) -> None:
     """A test without the fixtures gets the environment of the run."""
-    if "lockstep_node" not in getattr(item, "fixturenames", ()):
-        _redirection.close()
-    elif _nodes:
-        _redirect()
+    if _run:
+        _run.test_uses_node = _run.is_among(getattr(item, "fixturenames", ()))
+        if _run.test_uses_node:
+            _run.redirect()
+        else:
+            _run.restore()
 
 
 def pytest_unconfigure() -> None:
-    _redirection.close()
+    if _run:
+        _run.restore()
 
 
 @pytest.fixture

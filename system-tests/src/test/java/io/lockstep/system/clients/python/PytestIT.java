@@ -4,19 +4,39 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.Tools;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the fixtures of the Python client with an installed server. */
 class PytestIT {
+  private static final Path TWO_CLUSTERS = Python.CLIENT.resolve("tests/with_two_clusters.py");
+
   @TempDir Path folder;
 
   @Test
   void testsOfTheFixturesPass() throws Exception {
     pytest(Python.CLIENT.resolve("tests/with_pytest.py"));
+  }
+
+  static Stream<String> runsBesideARealCluster() throws IOException {
+    return Pattern.compile("(?m)^def (test_\\w+)\\(run\\b")
+        .matcher(Files.readString(TWO_CLUSTERS))
+        .results()
+        .map(test -> test.group(1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("runsBesideARealCluster")
+  void fixturesKeepTheTestNodeAndTheRealClusterApart(String test) throws Exception {
+    pytest(Path.of(TWO_CLUSTERS + "::" + test));
   }
 
   @Test
