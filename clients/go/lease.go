@@ -76,7 +76,7 @@ func (c *Client) create(ctx context.Context, request Request, ttl time.Duration,
 	c.cleanUp(ttl, func() bool {
 		if stored.Lease == "" {
 			question := Request{Method: "GET", Path: "/v1/requests/" + Escape(creation.key)}
-			response, err := c.send(context.Background(), &call{Request: question})
+			response, err := c.send(context.Background(), &call{Request: question, isCleanUp: true})
 			if details(err).Code == "request-not-found" {
 				return c.now() >= arrivalEnd
 			}
@@ -96,7 +96,7 @@ func (c *Client) abandon(ttl time.Duration, ending Request) {
 }
 
 func (c *Client) tryEnd(ending Request) bool {
-	_, err := c.send(context.Background(), &call{Request: ending, repeatable: true})
+	_, err := c.send(context.Background(), &call{Request: ending, repeatable: true, isCleanUp: true})
 	return isSettled(err)
 }
 

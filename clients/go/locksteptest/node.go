@@ -24,7 +24,8 @@ type Node struct {
 }
 
 // Start returns an empty node. Later tests reuse its process, and parallel tests get one each.
-// Until the test ends, [lockstep.New] reaches this node in place of LOCKSTEP_ENDPOINTS.
+// Until the test ends, [lockstep.New] reaches this node, and LOCKSTEP_ENDPOINTS names it unless
+// the test has set that variable.
 func Start(t testing.TB) *Node {
 	t.Helper()
 	var p *process
@@ -39,10 +40,10 @@ func Start(t testing.TB) *Node {
 		t.Fatal("locksteptest: ", err)
 	}
 	n := &Node{p.endpoint, p.zooKeeper, t, p}
-	config.TestNodes.Store(n.Endpoint, nil)
+	remove := config.AddTestNode(n.Endpoint)
 	t.Cleanup(func() {
 		n.Reconnect()
-		config.TestNodes.Delete(n.Endpoint)
+		remove()
 		select {
 		case idle <- p:
 		default:

@@ -45,7 +45,9 @@ export class Acquisition {
     private readonly options: GrantOptions,
     private readonly outer: Grant[],
   ) {
-    this.#leases = new Leases(transport, checkTtl(options.ttlMs), { signal: options.signal });
+    transport.followTestNode(false);
+    const waiting = { signal: options.signal, ofAcquire: true };
+    this.#leases = new Leases(transport, checkTtl(options.ttlMs), waiting);
     const { owner } = transport.settings;
     const { maxHoldMs, waitMs } = options;
     this.#fields = target.isClaim ? target.fields : { ...target.fields, owner };
@@ -176,7 +178,7 @@ export class Acquisition {
       const request = ticket
         ? { method: "GET", path: target.path, query: { ticket, wait } }
         : { method: "POST", path: target.acquirePath, body, headers: this.#queueHeaders() };
-      return await send(transport, { ...request, waitMs, signal: options.signal });
+      return await send(transport, { ...request, waitMs, signal: options.signal, ofAcquire: true });
     } finally {
       slots?.give();
     }

@@ -63,7 +63,7 @@ export class Leases {
   constructor(
     private readonly transport: Transport,
     private readonly ttlMs: number,
-    private readonly waiting: Waiting,
+    private readonly waiting: Waiting & Pick<Request, "ofAcquire">,
   ) {}
 
   /** The defaults create a lease without a grant. */

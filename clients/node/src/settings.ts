@@ -4,6 +4,7 @@ import { inspect } from "node:util";
 import { checkOptions, checkRange } from "./arguments.js";
 import { systemClock, type Clock } from "./clock.js";
 import { Credentials } from "./credentials.js";
+import { hiddenCredential, isSetByTest } from "./test-nodes.js";
 import type { ClientOptions } from "./types.js";
 
 const DEFAULT_ENDPOINTS = "127.0.0.1:8400,127.0.0.1:8401,127.0.0.1:8402";
@@ -22,7 +23,7 @@ export interface Settings extends System {
   timeoutMs: number;
   owner: string;
   keepsOrder: boolean;
-  /** The endpoints come from the environment. */
+  /** The endpoints come from the environment, and not from a test of the kit. */
   isAmbient: boolean;
   warn: (message: string) => void;
 }
@@ -37,11 +38,12 @@ export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<Syste
     "owner",
     "onWarning",
   ]);
+  const { endpoints = variable("LOCKSTEP_ENDPOINTS") ?? DEFAULT_ENDPOINTS } = options;
+  const credential = (name: string) => variable(name) ?? hiddenCredential(name, String(endpoints));
   const {
-    endpoints = variable("LOCKSTEP_ENDPOINTS") ?? DEFAULT_ENDPOINTS,
-    certificates = variable("LOCKSTEP_CERTS"),
-    token = options.tokenFile ? undefined : variable("LOCKSTEP_AUTH_TOKEN"),
-    tokenFile = token ? undefined : variable("LOCKSTEP_AUTH_TOKEN_FILE"),
+    certificates = credential("LOCKSTEP_CERTS"),
+    token = options.tokenFile ? undefined : credential("LOCKSTEP_AUTH_TOKEN"),
+    tokenFile = token ? undefined : credential("LOCKSTEP_AUTH_TOKEN_FILE"),
     owner = `${process.pid}@${hostname()}`,
     onWarning = emitWarning,
   } = options;
@@ -57,7 +59,7 @@ export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<Syste
     credentials: new Credentials(token, tokenFile, certificates),
     timeoutMs: checkRange("timeoutMs", options.timeoutMs ?? 10_000, 100, 86_400_000),
     owner,
-    isAmbient: options.endpoints === undefined,
+    isAmbient: options.endpoints === undefined && !isSetByTest(),
     keepsOrder: keepOrder === "true",
     // An exception of the program's callback must end neither a renewal nor the process.
     warn: (message) =>
@@ -71,11 +73,6 @@ export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<Syste
     ...options[SYSTEM],
   };
 }
-
-/** The endpoints of the test kit's nodes. They are global, because a test can load a module again. */
-export const testNodes = ((globalThis as Record<symbol, string[] | undefined>)[
-  Symbol.for("lockstep.testNodes")
-] ??= []);
 
 function emitWarning(message: string): void {
   process.emitWarning(message, "LockstepWarning");

@@ -1,8 +1,10 @@
 import { Lockstep } from "./client.js";
-import { testNodes } from "./settings.js";
+import { addTestNode } from "./test-nodes.js";
 import { startProcess } from "./test-process.js";
 
 const WARM_UP_MAX_MS = 300_000;
+/** A value that appears after the import of the kit comes from a test. */
+const SHELL = { ...process.env };
 
 /** A real node for tests, with controls that make its clients lose their connection or grants. */
 export interface TestNode {
@@ -30,7 +32,9 @@ export interface TestNode {
 
 /**
  * Starts the jar in `LOCKSTEP_JAR`, the installation in `LOCKSTEP_HOME`, or `lockstep` on the PATH.
- * Each client without the option `endpoints` then reaches this node, also an existing one.
+ * Each client without the option `endpoints` then reaches this node, also an existing one
+ * unless it holds or awaits a grant. Until `close`, `LOCKSTEP_ENDPOINTS` names the node, unless the
+ * test has set that variable.
  */
 export async function startNode(): Promise<TestNode> {
   const {
@@ -38,7 +42,7 @@ export async function startNode(): Promise<TestNode> {
     send,
     close,
   } = await startProcess();
-  testNodes.push(endpoint);
+  const remove = addTestNode(endpoint, SHELL);
   // The first acquire of a cold node can outlast a test's timeout.
   const client = new Lockstep({
     endpoints: endpoint,
@@ -62,7 +66,7 @@ export async function startNode(): Promise<TestNode> {
     revokeClaim: (name) => control("revoke-claim", name),
     revokeShard: (group, number) => control("revoke-shard", group, String(number)),
     close() {
-      if (testNodes.includes(endpoint)) testNodes.splice(testNodes.indexOf(endpoint), 1);
+      remove();
       return close();
     },
   };

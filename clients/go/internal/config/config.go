@@ -34,7 +34,6 @@ type Config struct {
 
 // FromEnvironment returns the settings that apply without options.
 func FromEnvironment() Config {
-	variable := func(name string) string { return trim(os.Getenv(name)) }
 	host, _ := os.Hostname() // The owner is only a label.
 	return Config{
 		IsAmbient:    true,
