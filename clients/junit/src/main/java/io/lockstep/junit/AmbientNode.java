@@ -1,20 +1,41 @@
 package io.lockstep.junit;
 
-import java.util.ArrayDeque;
+import io.lockstep.client.internal.Settings;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Names a test's node in a system property, which the client prefers to the environment. */
+/** Gives the clients of one test class or method a node in place of the environment's cluster. */
 final class AmbientNode implements AutoCloseable {
+  /** A copy of the client that is shaded, or has another class loader, sees only this property. */
   private static final String PROPERTY = "lockstep.testNode";
+
   private static final ReentrantLock LOCK = new ReentrantLock();
 
   /** Test classes can be nested, or run in parallel. The latest one counts. */
-  private static final Deque<AmbientNode> IN_USE = new ArrayDeque<>();
+  private static final Deque<AmbientNode> IN_USE = new ConcurrentLinkedDeque<>();
 
-  private final String endpoint;
+  static {
+    Settings.useTestKit(AmbientNode::ofCaller);
+  }
 
-  AmbientNode(String endpoint) {
+  private final String test;
+  private final Supplier<String> endpoint;
+  private final Map<String, String> environmentBefore = new HashMap<>(System.getenv());
+
+  /**
+   * Creates it closed.
+   *
+   * @param test the unique id of the class or method
+   * @param endpoint throws if the node has failed to start
+   */
+  AmbientNode(String test, Supplier<String> endpoint) {
+    this.test = test;
     this.endpoint = endpoint;
   }
 
@@ -28,20 +49,56 @@ final class AmbientNode implements AutoCloseable {
     update(false);
   }
 
+  private static Settings.@Nullable TestNode ofCaller() {
+    if (IN_USE.isEmpty()) {
+      return null;
+    }
+    String caller = RunningTests.ofCaller();
+    for (Iterator<AmbientNode> nodes = IN_USE.descendingIterator(); nodes.hasNext(); ) {
+      AmbientNode node = nodes.next();
+      if (caller.startsWith(node.test) || node.test.startsWith(caller)) {
+        return node::environment;
+      }
+    }
+    return null;
+  }
+
+  /** A variable that has changed since the test began is a stub of that test. */
+  private Map<String, String> environment() {
+    Map<String, String> variables = new HashMap<>(System.getenv());
+    variables.entrySet().removeAll(environmentBefore.entrySet());
+    variables.values().removeIf(value -> value == null || value.isBlank());
+    variables.computeIfAbsent("LOCKSTEP_ENDPOINTS", name -> endpoint.get());
+    return variables;
+  }
+
   private void update(boolean inUse) {
     LOCK.lock();
     try {
-      IN_USE.remove(this);
+      // Other threads read without the lock, so an open node never leaves the queue for a moment.
+      boolean wasInUse = IN_USE.contains(this);
       if (inUse) {
         IN_USE.add(this);
       }
-      if (IN_USE.isEmpty()) {
-        System.clearProperty(PROPERTY);
-      } else {
-        System.setProperty(PROPERTY, IN_USE.getLast().endpoint);
+      if (wasInUse) {
+        IN_USE.removeFirstOccurrence(this);
       }
+      publish();
     } finally {
       LOCK.unlock();
+    }
+  }
+
+  private static void publish() {
+    if (IN_USE.isEmpty()) {
+      System.clearProperty(PROPERTY);
+      return;
+    }
+    try {
+      System.setProperty(PROPERTY, IN_USE.getLast().endpoint.get());
+    } catch (RuntimeException notStarted) {
+      // The first use of the node reports this. An assumption may skip the tests before.
+      System.setProperty(PROPERTY, "");
     }
   }
 }

@@ -3,6 +3,8 @@ package io.lockstep.junit;
 import io.lockstep.client.Lockstep;
 import java.lang.reflect.Executable;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -27,7 +29,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * <p>All tests of a run share one node, which starts before the first of them. So give the keys and
  * locks of each test their own names, and do not close that node. With {@link EmptyLockstep}, each
  * test begins with an empty node. During the tests, {@link Lockstep#connect} reaches that node in
- * place of LOCKSTEP_ENDPOINTS.
+ * place of LOCKSTEP_ENDPOINTS, unless the test has stubbed that variable.
  *
  * <p>Each {@code Lockstep} parameter is a new client. The extension closes it after the test, or
  * after the class if a {@code BeforeAll} method or a constructor received it.
@@ -72,22 +74,29 @@ public final class LockstepExtension
   }
 
   private static LockstepNode node(ExtensionContext context) {
-    return (LockstepNode)
+    return start(context).get();
+  }
+
+  private static Start start(ExtensionContext context) {
+    return (Start)
         context
             .getRoot()
             .getStore(NAMESPACE)
             .getOrComputeIfAbsent(
-                LockstepNode.class, key -> new Resource(LockstepNode.start()), Resource.class)
+                LockstepNode.class, key -> new Resource(new Start()), Resource.class)
             .value;
   }
 
   @Override
   public void beforeAll(ExtensionContext context) {
+    Start start = start(context);
     context
         .getStore(NAMESPACE)
         .getOrComputeIfAbsent(
             AmbientNode.class,
-            key -> new Resource(new AmbientNode(node(context).endpoint()).open()));
+            key ->
+                new Resource(
+                    new AmbientNode(context.getUniqueId(), () -> start.get().endpoint()).open()));
   }
 
   @Override
@@ -119,6 +128,34 @@ public final class LockstepExtension
             .getOrComputeIfAbsent(
                 LockstepFaults.class, key -> new Resource(node.faults()), Resource.class)
             .value;
+  }
+
+  /** Keeps a failure until a test needs the node, because an assumption may skip that test. */
+  private static final class Start implements AutoCloseable {
+    private @Nullable LockstepNode node;
+    private @Nullable RuntimeException failure;
+
+    Start() {
+      try {
+        node = LockstepNode.start();
+      } catch (RuntimeException e) {
+        failure = e;
+      }
+    }
+
+    LockstepNode get() {
+      if (node == null) {
+        throw Objects.requireNonNull(failure);
+      }
+      return node;
+    }
+
+    @Override
+    public void close() {
+      if (node != null) {
+        node.close();
+      }
+    }
   }
 
   /** JUnit closes it with its context: before 5.13 only through the deprecated interface. */

@@ -2,6 +2,7 @@ package io.lockstep.junit;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -23,6 +24,33 @@ final class SpringNode implements ContextCustomizerFactory {
     return new Customizer();
   }
 
+  /** The running classes that share a context. The end of one leaves the others their node. */
+  private static final class Users {
+    private final Map<Class<?>, AmbientNode> nodes = new ConcurrentHashMap<>();
+    private final String endpoint;
+
+    Users(String endpoint) {
+      this.endpoint = endpoint;
+    }
+
+    void add(Class<?> test) {
+      nodes
+          .computeIfAbsent(test, key -> new AmbientNode(RunningTests.of(test), () -> endpoint))
+          .open();
+    }
+
+    void remove(Class<?> test) {
+      AmbientNode node = nodes.remove(test);
+      if (node != null) {
+        node.close();
+      }
+    }
+
+    void clear() {
+      nodes.keySet().forEach(this::remove);
+    }
+  }
+
   /** All instances are equal, so that Spring can reuse a context. */
   private record Customizer() implements ContextCustomizer {
     @Override
@@ -36,20 +64,21 @@ final class SpringNode implements ContextCustomizerFactory {
       LockstepFaults faults =
           new LockstepFaults(
               node, () -> context.getEnvironment().getProperty("lockstep.lock-prefix", ""));
-      AmbientNode ambient = new AmbientNode(faults.endpoint()).open();
-      beans.registerDisposableBean("lockstepAmbientNode", ambient::close);
+      Users users = new Users(faults.endpoint());
+      users.add(configuration.getTestClass());
+      beans.registerDisposableBean("lockstepAmbientNode", users::clear);
       beans.registerSingleton("lockstepFaults", faults);
       beans.registerDisposableBean("lockstepFaults", faults::close);
       context.addApplicationListener(
           event -> {
             if (event instanceof AfterTestExecutionEvent) {
               faults.reset();
-            } else if (event instanceof AfterTestClassEvent) {
-              ambient.close();
-            } else if (event instanceof BeforeTestClassEvent) {
-              ambient.open();
+            } else if (event instanceof AfterTestClassEvent after) {
+              users.remove(after.getTestContext().getTestClass());
+            } else if (event instanceof BeforeTestClassEvent before) {
+              users.add(before.getTestContext().getTestClass());
             } else if (event instanceof BeforeTestMethodEvent before) {
-              ambient.open();
+              users.add(before.getTestContext().getTestClass());
               if (TestContextAnnotationUtils.hasAnnotation(
                   before.getTestContext().getTestClass(), EmptyLockstep.class)) {
                 node.clear();

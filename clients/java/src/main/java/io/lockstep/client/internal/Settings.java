@@ -44,11 +44,45 @@ public record Settings(
     boolean keepsOrder,
     boolean isAmbient)
     implements ClientSettings {
-  /** The system property in which the test kit names its node while a test uses it. */
+  /**
+   * The system property in which the test kit names its node while a test uses it. It is empty if
+   * that node has failed to start.
+   */
   private static final String TEST_NODE = "lockstep.testNode";
+
+  private static volatile @Nullable Supplier<@Nullable TestNode> testKit;
 
   private static final List<String> DEFAULT_ENDPOINTS =
       List.of("127.0.0.1:8400", "127.0.0.1:8401", "127.0.0.1:8402");
+
+  /** The node of a test. */
+  public interface TestNode {
+    /** Returns the variables that replace those of the process. */
+    Map<String, String> environment();
+  }
+
+  /** Sets the function that returns the node of the calling thread's test, if that has one. */
+  public static void useTestKit(Supplier<@Nullable TestNode> kit) {
+    testKit = kit;
+  }
+
+  private static @Nullable TestNode testNode() {
+    String endpoint = System.getProperty(TEST_NODE);
+    if (endpoint == null) {
+      return null;
+    }
+    Supplier<@Nullable TestNode> kit = testKit;
+    if (kit != null) {
+      return kit.get();
+    }
+    return () -> {
+      if (endpoint.isEmpty()) {
+        throw new IllegalStateException(
+            "The test node has not started. A test with a LockstepNode parameter shows why.");
+      }
+      return Map.of("LOCKSTEP_ENDPOINTS", endpoint);
+    };
+  }
 
   /** Returns a builder without any setting. */
   public static Builder builder() {
@@ -243,10 +277,10 @@ public record Settings(
 
     /** Takes the missing settings from the process, or during a test from the test kit. */
     public Settings buildForProcess() {
-      String testNode = endpoints == null ? System.getProperty(TEST_NODE) : null;
+      TestNode testNode = endpoints == null ? testNode() : null;
       return testNode == null
           ? build(System.getenv(), endpoints == null)
-          : build(Map.of("LOCKSTEP_ENDPOINTS", testNode));
+          : build(testNode.environment());
     }
 
     private Settings build(Map<String, String> environment, boolean isAmbient) {
@@ -367,8 +401,8 @@ public record Settings(
   }
 
   /** Keeps a test away from the cluster of the developer's shell. */
-  void refuseDuringTest() {
-    if (isAmbient && System.getProperty(TEST_NODE) != null) {
+  void refuseDuringTest(Request request) {
+    if (isAmbient && testNode() != null && !request.servesGrant()) {
       String message =
           "This client took its endpoints from the environment before the test node existed."
               + " Create it inside the test, or give it the endpoint of LockstepFaults.";

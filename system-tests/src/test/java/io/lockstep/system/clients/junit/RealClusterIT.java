@@ -1,0 +1,292 @@
+package io.lockstep.system.clients.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.lockstep.client.Grant;
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.LockstepException;
+import io.lockstep.junit.AutoConfigureLockstep;
+import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepFaults;
+import io.lockstep.junit.LockstepNode;
+import io.lockstep.spring.boot.LockstepAutoConfiguration;
+import io.lockstep.system.harness.Program;
+import java.io.PrintWriter;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.test.context.TestContextManager;
+
+/** Runs its static classes in another JVM, in which LOCKSTEP_ENDPOINTS names a second node. */
+class RealClusterIT {
+  private static final String HOME = System.getProperty("lockstep.home");
+  private static final String VARIABLE = "LOCKSTEP_ENDPOINTS";
+  private static final String REAL = System.getenv(VARIABLE);
+  private static final CountDownLatch KIT_BEGAN = new CountDownLatch(1);
+  private static final CountDownLatch OTHER_ENDED = new CountDownLatch(1);
+
+  private static LockstepNode real;
+
+  @TempDir Path folder;
+
+  @BeforeAll
+  static void startNode() {
+    real = LockstepNode.start();
+  }
+
+  @AfterAll
+  static void stopNode() {
+    real.close();
+  }
+
+  @Test
+  void cutReachesAServiceWhoseVariableTheTestHasStubbed() throws Exception {
+    run(HOME, "1 passed, 0 skipped", "Stubbed");
+  }
+
+  @Test
+  void parallelClassWithoutTheKitKeepsItsCluster() throws Exception {
+    run(HOME, "5 passed, 0 skipped", "WithTheKit", "WithoutTheKit");
+  }
+
+  @Test
+  void assumptionSkipsAClassWhoseNodeCannotStart() throws Exception {
+    run(folder.toString(), "1 passed, 1 skipped", "Skipped", "WithoutServer");
+  }
+
+  @Test
+  void holderAndWaiterOfTheRealClusterKeepTheirPlaces() throws Exception {
+    run(HOME, "1 passed, 0 skipped", "Holding");
+  }
+
+  @Test
+  void classKeepsTheNodeOfASharedSpringContextWhenAnotherEnds() throws Exception {
+    run(HOME, "1 passed, 0 skipped", "SharedContext");
+  }
+
+  private void run(String home, String result, String... classes) throws Exception {
+    List<String> arguments =
+        List.of(
+            "-uLOCKSTEP_CERTS",
+            "-uLOCKSTEP_AUTH_TOKEN",
+            "-uLOCKSTEP_AUTH_TOKEN_FILE",
+            "LOCKSTEP_ENDPOINTS=" + real.endpoint(),
+            "CLASSPATH=" + System.getProperty("java.class.path"),
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "--add-opens=java.base/java.util=ALL-UNNAMED",
+            "--add-opens=java.base/java.lang=ALL-UNNAMED",
+            "-Dlockstep.home=" + home,
+            RealClusterIT.class.getName(),
+            String.join(",", classes));
+    try (Program tests = new Program(folder, Path.of("/usr/bin/env"), arguments)) {
+      assertTrue(tests.ok().contains(result + ", 0 failed"), tests.log());
+    }
+  }
+
+  /** Runs these classes in parallel, as the tests of a service. */
+  static void main(String[] arguments) {
+    var request =
+        LauncherDiscoveryRequestBuilder.request()
+            .configurationParameters(
+                Map.of(
+                    "junit.jupiter.execution.parallel.enabled", "true",
+                    "junit.jupiter.execution.parallel.mode.default", "concurrent",
+                    "junit.jupiter.execution.parallel.config.strategy", "fixed",
+                    "junit.jupiter.execution.parallel.config.fixed.parallelism", "8"));
+    for (String name : arguments[0].split(",", -1)) {
+      request.selectors(DiscoverySelectors.selectClass(RealClusterIT.class.getName() + "$" + name));
+    }
+    var listener = new SummaryGeneratingListener();
+    LauncherFactory.create().execute(request.build(), listener);
+    TestExecutionSummary summary = listener.getSummary();
+    summary.printFailuresTo(new PrintWriter(System.out, true, System.out.charset()));
+    System.out.printf(
+        "%d passed, %d skipped, %d failed%n",
+        summary.getTestsSucceededCount(),
+        summary.getContainersAbortedCount(),
+        summary.getTotalFailureCount());
+    System.exit(0);
+  }
+
+  private static void assertReaches(Lockstep client, String endpoint) {
+    String key = UUID.randomUUID().toString();
+    client.kv().put(key, "1");
+    try (Lockstep reader = Lockstep.builder().endpoints(endpoint).build()) {
+      assertTrue(reader.kv().get(key).isPresent(), "the client uses another cluster");
+    }
+  }
+
+  private static void assertRefused(Runnable call) {
+    assertEquals("not-the-test-node", assertThrows(LockstepException.class, call::run).code());
+  }
+
+  @ExtendWith(LockstepExtension.class)
+  static class Stubbed {
+    @Test
+    void jobStops(LockstepFaults faults) throws Exception {
+      stub(faults.endpoint());
+      try (Lockstep service = Lockstep.builder().timeout(Duration.ofSeconds(1)).build()) {
+        faults.cutOff();
+        assertThrows(LockstepException.class, () -> service.kv().put("key", "1"));
+      }
+      faults.reconnect();
+      assertReaches(Lockstep.connect(), faults.endpoint());
+    }
+
+    /** Changes the variable as JUnit Pioneer does. */
+    @SuppressWarnings("unchecked") // The field has this type.
+    private static void stub(String value) throws ReflectiveOperationException {
+      Field map = System.getenv().getClass().getDeclaredField("m");
+      map.setAccessible(true);
+      ((Map<String, String>) map.get(System.getenv())).put(VARIABLE, value);
+    }
+  }
+
+  @ExtendWith(LockstepExtension.class)
+  static class WithTheKit {
+    private final Lockstep ofConstructor = Lockstep.connect();
+
+    @RepeatedTest(2)
+    void reachesTheTestNodeFromEachThread(LockstepNode node) throws Exception {
+      KIT_BEGAN.countDown();
+      assertReaches(ofConstructor, node.endpoint());
+      assertReaches(CompletableFuture.supplyAsync(Lockstep::connect).join(), node.endpoint());
+      OTHER_ENDED.await();
+    }
+  }
+
+  static class WithoutTheKit {
+    private static final Lockstep EARLY = Lockstep.connect();
+
+    private final Lockstep ofConstructor = Lockstep.connect();
+
+    @BeforeAll
+    static void awaitTheKit() throws InterruptedException {
+      KIT_BEGAN.await();
+    }
+
+    @AfterAll
+    static void releaseTheKit() {
+      OTHER_ENDED.countDown();
+    }
+
+    @RepeatedTest(3)
+    void reachesItsClusterFromEachThread() throws Exception {
+      assertReaches(EARLY, REAL);
+      assertReaches(ofConstructor, REAL);
+      try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
+        executor.submit(() -> assertReaches(Lockstep.connect(), REAL)).get();
+      }
+    }
+  }
+
+  @ExtendWith(LockstepExtension.class)
+  static class Skipped {
+    @BeforeAll
+    static void needsTheServer() {
+      assumeTrue(Files.exists(Path.of(System.getProperty("lockstep.home"), "bin", "lockstep")));
+    }
+
+    @Test
+    void writes(Lockstep client, LockstepNode node) {
+      assertReaches(client, node.endpoint());
+    }
+  }
+
+  @ExtendWith(LockstepExtension.class)
+  static class WithoutServer {
+    @Test
+    void clientReportsTheFailedStart() {
+      String message = assertThrows(IllegalStateException.class, Lockstep::connect).getMessage();
+      assertTrue(message.contains("is not a program"), message);
+    }
+  }
+
+  static class Holding {
+    private static final Lockstep HOLDER = Lockstep.connect();
+    private static final Lockstep WAITER = Lockstep.connect();
+
+    private static Grant grant;
+    private static CompletableFuture<Grant> waiting;
+
+    @BeforeAll
+    static void takeTheLockOfTheRun() throws InterruptedException {
+      grant = HOLDER.lock("run").ttl(Duration.ofSeconds(30)).acquire(Program.BOUND);
+      waiting = WAITER.lock("run").ttl(Duration.ofHours(1)).acquireAsync(Program.BOUND);
+      Program.until("the waiter", () -> HOLDER.lock("run").status().queueLength() == 1);
+    }
+
+    @Nested
+    @ExtendWith(LockstepExtension.class)
+    class Inner {
+      @Test
+      void onlyOtherRequestsFail() {
+        assertRefused(() -> HOLDER.kv().put("key", "1"));
+        assertRefused(() -> WAITER.lock("other").tryAcquire());
+        var last = new AtomicReference<>(grant.remaining());
+        Program.until(
+            "a renewal",
+            () -> {
+              assertTrue(grant.isHeld());
+              return last.getAndSet(grant.remaining()).compareTo(last.get()) < 0;
+            });
+        grant.close();
+        waiting.join().close();
+      }
+    }
+  }
+
+  /** Makes the calls of Spring's extension itself, because that extension needs JUnit 6. */
+  static class SharedContext {
+    @SpringBootTest(classes = LockstepAutoConfiguration.class)
+    @AutoConfigureLockstep
+    static class First {
+      @Autowired LockstepNode node;
+    }
+
+    static class Second extends First {}
+
+    @Test
+    void nodeStaysUntilTheLastClassEnds() throws Exception {
+      Method method = SharedContext.class.getDeclaredMethod("nodeStaysUntilTheLastClassEnds");
+      var first = new TestContextManager(First.class);
+      var second = new TestContextManager(Second.class);
+      First test = new First();
+      first.prepareTestInstance(test);
+      first.beforeTestMethod(test, method);
+      second.beforeTestClass();
+      second.afterTestClass();
+      assertReaches(Lockstep.connect(), test.node.endpoint());
+      first.afterTestClass();
+      assertReaches(Lockstep.connect(), REAL);
+    }
+  }
+}
