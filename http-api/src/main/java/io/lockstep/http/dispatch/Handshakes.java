@@ -7,17 +7,20 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares new connections for requests. With TLS, this takes a handshake. During the handshake, a
- * connection does not count towards the limits on connections. If too many handshakes are open, the
- * connection with the oldest handshake is closed. Owned by the loop.
+ * connection does not count towards the limits on connections. The same limits apply to the open
+ * handshakes, to bound their memory, but there a new one replaces the oldest. Owned by the loop.
  */
 public final class Handshakes {
   /** Not a valid request: the HTTP decoder rejects it, and the client gets an error response. */
@@ -26,9 +29,14 @@ public final class Handshakes {
   private final HttpLoop loop;
   private final @Nullable ClientPortTls tls;
   private final int openMax;
+  private final int openPerAddressMax;
 
-  /** The start times of the open handshakes, oldest first. */
-  private final SequencedMap<Channel, Long> open = new LinkedHashMap<>();
+  private record Open(String address, long sinceNanos) {}
+
+  /** The open handshakes, oldest first. */
+  private final SequencedMap<Channel, Open> open = new LinkedHashMap<>();
+
+  private final Map<String, SequencedSet<Channel>> openByAddress = new HashMap<>();
 
   /**
    * Creates an instance for one event loop.
@@ -39,6 +47,8 @@ public final class Handshakes {
     this.loop = loop;
     this.tls = tls;
     this.openMax = Math.max(1, loop.options().sizes().connectionsMax() / loop.options().loops());
+    this.openPerAddressMax =
+        Math.max(1, loop.options().sizes().connectionsPerAddressMax() / loop.options().loops());
     loop.onSweep(this::sweep);
     loop.onClosing(() -> List.copyOf(open.keySet()).forEach(this::close));
   }
@@ -70,14 +80,11 @@ public final class Handshakes {
       close(channel);
       return;
     }
-    if (open.size() == openMax) {
-      close(open.firstEntry().getKey());
-    }
-    open.put(channel, nowNanos);
-    channel.closeFuture().addListener(closed -> open.remove(channel));
+    add(channel, address, nowNanos);
+    channel.closeFuture().addListener(closed -> forget(channel));
     Runnable done =
         () -> {
-          open.remove(channel);
+          forget(channel);
           connected.run();
         };
     channel
@@ -97,6 +104,29 @@ public final class Handshakes {
                 }));
   }
 
+  private void add(Channel channel, String address, long nowNanos) {
+    SequencedSet<Channel> ofAddress = openByAddress.get(address);
+    if (ofAddress != null && ofAddress.size() == openPerAddressMax) {
+      close(ofAddress.getFirst());
+    } else if (open.size() == openMax) {
+      close(open.firstEntry().getKey());
+    }
+    open.put(channel, new Open(address, nowNanos));
+    openByAddress.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(channel);
+  }
+
+  private void forget(Channel channel) {
+    Open removed = open.remove(channel);
+    if (removed != null) {
+      openByAddress.computeIfPresent(
+          removed.address(),
+          (_, channels) -> {
+            channels.remove(channel);
+            return channels.isEmpty() ? null : channels;
+          });
+    }
+  }
+
   /** Logs the mistake and responds in plain HTTP, which some clients recognize and report. */
   private void refuseTls(ChannelHandlerContext context, String address) {
     loop.log()
@@ -110,15 +140,15 @@ public final class Handshakes {
 
   private void sweep(long nowNanos) {
     long limitNanos = TimeUnit.MILLISECONDS.toNanos(loop.options().times().firstRequestMillisMax());
-    Map.Entry<Channel, Long> oldest = open.firstEntry();
-    while (oldest != null && nowNanos - oldest.getValue() > limitNanos) {
+    Map.Entry<Channel, Open> oldest = open.firstEntry();
+    while (oldest != null && nowNanos - oldest.getValue().sinceNanos() > limitNanos) {
       close(oldest.getKey());
       oldest = open.firstEntry();
     }
   }
 
   private void close(Channel channel) {
-    open.remove(channel);
+    forget(channel);
     var _ = channel.close();
   }
 }

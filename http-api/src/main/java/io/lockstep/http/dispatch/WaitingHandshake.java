@@ -8,7 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * The socket is still read, so that the loop notices a client that gives up.
  */
 final class WaitingHandshake extends ByteToMessageDecoder {
-  /** A silent client then no longer delays the others of its address. */
-  private static final long PLACE_SECONDS_MAX = 2;
-
   private final HttpLoop loop;
   private final HandshakeQueue queue;
   private final ClientPortTls tls;
@@ -48,17 +44,10 @@ final class WaitingHandshake extends ByteToMessageDecoder {
   }
 
   private void begin(ChannelHandlerContext context) {
+    entry = null;
     tls.counts().waiting().decrement();
     tls.counts().begun().increment();
     SslHandler handler = tls.newHandler(context.alloc(), this::compute);
-    var timer = context.executor().schedule(this::leaveQueue, PLACE_SECONDS_MAX, TimeUnit.SECONDS);
-    handler
-        .handshakeFuture()
-        .addListener(
-            _ -> {
-              timer.cancel(false);
-              leaveQueue();
-            });
     context.pipeline().addAfter(context.name(), null, handler).remove(this);
   }
 
@@ -70,14 +59,14 @@ final class WaitingHandshake extends ByteToMessageDecoder {
   }
 
   private void compute(Runnable step) {
-    queue.stepSubmitted();
-    tls.compute(
+    Runnable onWorker =
         () -> {
           try {
             step.run();
           } finally {
             loop.context().runOnContext(_ -> queue.stepEnded());
           }
-        });
+        };
+    queue.addStep(() -> tls.compute(onWorker));
   }
 }

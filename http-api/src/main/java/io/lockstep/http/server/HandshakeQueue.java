@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -14,15 +15,16 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The TLS handshakes that wait to begin, on all ports of one loop. A turn of the loop begins only a
- * few, and only if both the workers and the client's machine keep up. So established connections go
- * first, and a handshake that has begun ends soon. Owned by the loop.
+ * The TLS handshakes that wait for computation, on all ports of one loop. A handshake holds one of
+ * a few places only while a worker computes a step for it, and never while it waits for its client.
+ * Further steps go before new handshakes. So established connections go first, and a handshake that
+ * has begun ends soon. Owned by the loop.
  */
 public final class HandshakeQueue {
   /** Enough to keep a worker busy between two turns of the loop. */
   static final int STEPS_MAX = 8;
 
-  /** The unfinished handshakes of one address. Slow or silent clients delay no other address. */
+  /** An address has this many handshakes in the common line, so its flood delays others little. */
   static final int PER_ADDRESS_MAX = 32;
 
   /** After this wait, a client may give up before its handshake and its request have ended. */
@@ -45,7 +47,7 @@ public final class HandshakeQueue {
   /** The total by which the waiting hellos may exceed the usual size. */
   static final int EXCESS_BYTES_MAX = 4 << 20;
 
-  /** One handshake, from its hello until {@link #remove}. */
+  /** One handshake, from its first bytes until it begins. */
   public record Entry(String address, Runnable begin, long sinceNanos) {}
 
   private record Address(Set<Entry> admitted, Waiting others) {}
@@ -55,6 +57,7 @@ public final class HandshakeQueue {
   private final Consumer<Runnable> nextTurn;
   private final Map<String, Address> addresses = new HashMap<>();
   private final Waiting admitted = new Waiting();
+  private final Deque<Runnable> waitingSteps = new ArrayDeque<>();
   private BooleanSupplier isStarting = () -> false;
 
   private final LastFew arrivals = new LastFew();
@@ -108,23 +111,25 @@ public final class HandshakeQueue {
     excessBytes -= bytes == null ? 0 : bytes;
   }
 
-  /** Frees the place of a handshake. Returns whether it had not begun. May be called again. */
+  /** Forgets a client that has gone. Returns whether its handshake was still waiting to begin. */
   public boolean remove(Entry entry) {
-    forgetExcess(entry);
     Address from = addresses.get(entry.address);
-    if (from == null) {
+    if (from == null || !(from.others.entries.remove(entry) || admitted.entries.remove(entry))) {
       return false;
     }
-    boolean wasWaiting = from.others.entries.remove(entry) || admitted.entries.remove(entry);
-    if (wasWaiting) {
-      abandoned.add(nanoTime.getAsLong());
-    }
+    abandoned.add(nanoTime.getAsLong());
+    leave(entry);
+    return true;
+  }
+
+  private void leave(Entry entry) {
+    forgetExcess(entry);
+    Address from = Objects.requireNonNull(addresses.get(entry.address));
     from.admitted.remove(entry);
     admitNext(from);
     if (from.admitted.isEmpty()) {
       addresses.remove(entry.address);
     }
-    return wasWaiting;
   }
 
   private void admitNext(Address from) {
@@ -136,9 +141,17 @@ public final class HandshakeQueue {
     }
   }
 
-  /** A handshake has passed a computation to the workers. */
-  public void stepSubmitted() {
-    steps++;
+  /**
+   * Runs {@code submit} when a place is free. It must pass one step to the workers, and the place
+   * is taken until {@link #stepEnded}.
+   */
+  public void addStep(Runnable submit) {
+    if (steps < STEPS_MAX && waitingSteps.isEmpty()) {
+      steps++;
+      submit.run();
+    } else {
+      waitingSteps.add(submit);
+    }
   }
 
   public void stepEnded() {
@@ -146,8 +159,9 @@ public final class HandshakeQueue {
     schedule();
   }
 
-  private boolean mayBegin() {
-    return steps < STEPS_MAX && !admitted.entries.isEmpty() && !holdsFleet();
+  private boolean mayAdvance() {
+    return steps < STEPS_MAX
+        && (!waitingSteps.isEmpty() || !admitted.entries.isEmpty() && !holdsFleet());
   }
 
   private boolean holdsFleet() {
@@ -160,17 +174,24 @@ public final class HandshakeQueue {
 
   /** The loop also calls this periodically, because no event reports the end of a start. */
   void schedule() {
-    if (!scheduled && mayBegin()) {
+    if (!scheduled && mayAdvance()) {
       scheduled = true;
-      nextTurn.accept(this::beginSome);
+      nextTurn.accept(this::advance);
     }
   }
 
-  private void beginSome() {
+  private void advance() {
     try {
-      // A handshake that fails at once submits no step.
-      for (int i = 0; i < STEPS_MAX && mayBegin(); i++) {
-        admitted.take(nanoTime.getAsLong()).begin.run();
+      // A handshake submits no step if it fails at once, or if its hello is incomplete.
+      for (int i = 0; i < STEPS_MAX && mayAdvance(); i++) {
+        if (waitingSteps.isEmpty()) {
+          Entry next = admitted.take(nanoTime.getAsLong());
+          leave(next);
+          next.begin.run();
+        } else {
+          steps++;
+          waitingSteps.remove().run();
+        }
       }
     } finally {
       scheduled = false;

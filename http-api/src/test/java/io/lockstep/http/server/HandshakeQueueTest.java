@@ -21,7 +21,7 @@ class HandshakeQueueTest {
     Runnable begin =
         () -> {
           begun.add(client);
-          queue.stepSubmitted();
+          queue.addStep(() -> {});
         };
     return queue.add("host" + client, begin);
   }
@@ -42,9 +42,7 @@ class HandshakeQueueTest {
     IntStream.range(0, 100).forEach(client -> queue.add("host" + client, () -> begun.add(client)));
     turns.remove().run();
     assertEquals(HandshakeQueue.STEPS_MAX, begun.size());
-    while (!turns.isEmpty()) {
-      turns.remove().run();
-    }
+    runTurns();
     assertEquals(100, begun.size());
   }
 
@@ -111,19 +109,44 @@ class HandshakeQueueTest {
   }
 
   @Test
-  void unfinishedHandshakesDelayOnlyTheirOwnAddress() {
-    List<HandshakeQueue.Entry> slow =
-        IntStream.range(0, 100).mapToObj(i -> queue.add("slow", () -> begun.add(i))).toList();
-    add(100);
+  void handshakesThatWaitForTheirClientsHoldNoPlace() {
+    IntStream.range(0, 1_000).forEach(client -> queue.add("proxy", () -> begun.add(client)));
+    runTurns();
+    assertEquals(IntStream.range(0, 1_000).boxed().toList(), begun);
+  }
+
+  @Test
+  void floodOfOneAddressDelaysAnotherAddressLittle() {
+    IntStream.range(0, 1_000).forEach(client -> queue.add("flood", () -> begun.add(client)));
+    add(-1);
+    runTurns();
+    assertEquals(HandshakeQueue.PER_ADDRESS_MAX, begun.indexOf(-1));
+  }
+
+  @Test
+  void clientsThatAllEndTheirSilenceShareThePlacesAndGoBeforeNewOnes() {
+    add(-1);
+    IntStream.range(0, 100).forEach(client -> queue.addStep(() -> begun.add(client)));
+    for (int ended = 0; ended + HandshakeQueue.STEPS_MAX <= 100; ended++) {
+      runTurns();
+      assertEquals(IntStream.range(0, HandshakeQueue.STEPS_MAX + ended).boxed().toList(), begun);
+      queue.stepEnded();
+    }
+    runTurns();
+    assertEquals(100, begun.indexOf(-1));
+  }
+
+  @Test
+  void helloLeavesTheLimitOnMemoryWhenItsHandshakeBegins() {
+    for (int client = 0; client < 1_000; client++) {
+      assertTrue(queue.mayHold(queue.add("proxy", () -> {}), HandshakeQueue.HELLO_BYTES_MAX));
+      runTurns();
+    }
+  }
+
+  private void runTurns() {
     while (!turns.isEmpty()) {
       turns.remove().run();
     }
-    assertEquals(HandshakeQueue.PER_ADDRESS_MAX + 1, begun.size());
-    assertEquals(100, begun.getLast());
-
-    queue.remove(slow.getFirst());
-    queue.remove(slow.getFirst());
-    turns.remove().run();
-    assertEquals(HandshakeQueue.PER_ADDRESS_MAX, begun.getLast());
   }
 }
