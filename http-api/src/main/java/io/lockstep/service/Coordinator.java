@@ -4,17 +4,12 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.CommandTraits;
-import io.lockstep.kv.command.GrantReference;
-import io.lockstep.kv.command.KeyRecord;
-import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
-import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
-import io.lockstep.kv.lease.LeaseView;
 import io.lockstep.kv.lock.DeadlockSearch;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.raft.MembershipChange;
@@ -70,8 +65,7 @@ public final class Coordinator {
     admission = new Admission(options.outstandingMax(), options.outstandingBytesMax());
     Sweeper sweeper = new Sweeper(parts.service(), parts.clock(), options.sweepMillis());
     forwards = new PendingForwards(parts.transport(), parts.startNumber());
-    RenewalBatcher renewals =
-        new RenewalBatcher(parts, this::endsWithin, options, SERVICE_PRINCIPAL);
+    RenewalBatcher renewals = new RenewalBatcher(parts, options, SERVICE_PRINCIPAL);
     reads = new LinearizableReads(parts, sweeper, options);
     accessAnswers = new AccessAnswers(parts.views(), reads);
     IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
@@ -404,38 +398,5 @@ public final class Coordinator {
 
   private void confirmEarly(Waiter next) {
     lockWaits.confirmEarly(next.futureLease(), next.ticket());
-  }
-
-  /** See {@link RenewalBatcher.ExpiryCheck#endsWithin}. */
-  private boolean endsWithin(Renewal renewal, long millis) {
-    KvView view = view();
-    return switch (renewal) {
-      case Renewal.OfLease(LeaseId lease) -> endsWithin(view, lease, millis);
-      case Renewal.OfKey(Bytes key) -> {
-        KeyRecord record = view.isUnloaded() ? null : view.get(key);
-        LeaseId lease = record == null ? null : record.meta().lease();
-        yield lease != null && endsWithin(view, lease, millis);
-      }
-      case Renewal.OfGrant(LockName name, GrantReference grant) -> {
-        LeaseId lease =
-            switch (grant) {
-              case GrantReference.ByToken(long token) -> view.leaseOfGrant(name, token);
-              case GrantReference.ByLease(LeaseId id) -> id;
-            };
-        yield lease != null && endsWithin(view, lease, millis);
-      }
-      case Renewal.OfSession renewed -> {
-        long left = view.sessionMillisLeft(renewed.session());
-        yield left >= 0 && left <= millis;
-      }
-      case Renewal.OfTicket(LockName name, TicketId ticket) ->
-          view.ticket(ticket) instanceof Result.LockQueued queued
-              && queued.remainingWaitMillis() <= millis;
-    };
-  }
-
-  private static boolean endsWithin(KvView view, LeaseId lease, long millis) {
-    LeaseView found = view.lease(lease, 0);
-    return found != null && found.expiresInMillis() <= millis;
   }
 }

@@ -28,23 +28,15 @@ import java.util.function.Supplier;
  * share one entry. A renewal never waits if its lease might expire meanwhile.
  *
  * <p>Thousands of quiet clients renew too rarely to meet in this way. So under such a {@link
- * RenewalLoad}, renewals with seconds to spare wait for the whole window.
+ * RenewalLoad}, renewals that come at their normal time wait for the whole window. Any other
+ * renewal takes the waiting ones with it.
  */
 final class RenewalBatcher {
   /** Requests share an entry up to this total size. A larger request has an entry of its own. */
   static final int BATCH_BYTES_MAX = 256 << 10;
 
-  /** A lease with more time left can spare the window. */
-  private static final long SPARE_MILLIS = 5_000;
-
   /** A request with more renewals is worth an entry of its own. */
   private static final int WAITING_RENEWALS_MAX = 16;
-
-  /** Detects the renewals that cannot wait. */
-  interface ExpiryCheck {
-    /** Whether the renewed lease or ticket ends within {@code millis} in this node's state. */
-    boolean endsWithin(Renewal renewal, long millis);
-  }
 
   private record PendingRenewal(Proposal proposal, Renew renew, long sinceNanos) {}
 
@@ -53,7 +45,6 @@ final class RenewalBatcher {
   private final Supplier<KvView> views;
   private final Loop service;
   private final NodeClock clock;
-  private final ExpiryCheck expiry;
   private final CoordinatorOptions options;
   private final String principal;
   private final RenewalLoad load;
@@ -74,14 +65,12 @@ final class RenewalBatcher {
   /** Increases with each flush, so that the timer of an earlier batch has no effect. */
   private long batchNumber;
 
-  RenewalBatcher(
-      CoordinatorParts parts, ExpiryCheck expiry, CoordinatorOptions options, String principal) {
+  RenewalBatcher(CoordinatorParts parts, CoordinatorOptions options, String principal) {
     this.raft = parts.raft();
     this.gate = new LevelGate(parts);
     this.views = parts.views();
     this.service = parts.service();
     this.clock = parts.clock();
-    this.expiry = expiry;
     this.options = options;
     this.principal = principal;
     this.load = new RenewalLoad(clock.nanoTime());
@@ -128,7 +117,7 @@ final class RenewalBatcher {
     waitsForWindow =
         (batch.isEmpty() || waitsForWindow)
             && load.isWorthWaiting()
-            && hasTimeToSpare(pending.renew());
+            && isOfQuietClient(pending.renew());
     batch.add(pending);
     count += more;
     bytes += moreBytes;
@@ -149,18 +138,16 @@ final class RenewalBatcher {
     }
   }
 
-  /** The poll of a ticket never has, because it may bring a grant. */
-  private boolean hasTimeToSpare(Renew renew) {
+  private boolean isOfQuietClient(Renew renew) {
+    KvView view = views.get();
     return renew.renewals().size() <= WAITING_RENEWALS_MAX
-        && renew.renewals().stream()
-            .noneMatch(
-                one -> one instanceof Renewal.OfTicket || expiry.endsWithin(one, SPARE_MILLIS));
+        && renew.renewals().stream().allMatch(one -> RenewalTimes.isNormal(view, one));
   }
 
   private boolean isUrgent(Renew renew) {
     for (Renewal renewal : renew.renewals()) {
       // Twice the window, because the entry also needs time to be committed.
-      if (expiry.endsWithin(renewal, 2 * options.renewalWindowMillis())) {
+      if (RenewalTimes.endsWithin(views.get(), renewal, 2 * options.renewalWindowMillis())) {
         return true;
       }
     }

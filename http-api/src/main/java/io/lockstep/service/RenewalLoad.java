@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether a renewal should wait for others. That pays if many clients renew independently.
- * It would only slow a client that sends each renewal after the previous response. Owned by the
- * service loop.
+ * It would only slow a client with many leases that sends each renewal after the previous response.
+ * Owned by the service loop.
  */
 final class RenewalLoad {
   static final int PER_SECOND_MIN = 100;
