@@ -252,15 +252,15 @@ public final class HttpService {
    * connection, but never a request that got a response such as 503. Next it sends the clients of
    * HTTP/2 to other nodes. Then it ends watches with a goodbye message, ends the waits for locks,
    * refuses new requests on open connections, and gives the running ones up to three seconds to
-   * complete. A node process waits only 2.5 seconds for the result before it stops its other parts,
-   * so there a request gets less time.
+   * complete. A node process waits at most 2.5 seconds for the result before it stops its other
+   * parts, so there a request gets less time.
    */
   public Future<Void> close() {
     return close(ANNOUNCE_MILLIS_MAX);
   }
 
   /** As {@link #close()}, with another time in place of {@link #ANNOUNCE_MILLIS_MAX}. */
-  Future<Void> close(long announceMillisMax) {
+  public Future<Void> close(long announceMillisMax) {
     return refuseConnections()
         .transform(refused -> onAllLoops(HttpServerVerticle::announceStop, announceMillisMax))
         .compose(announced -> drain())

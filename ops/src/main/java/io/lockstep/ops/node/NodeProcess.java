@@ -1,14 +1,13 @@
 package io.lockstep.ops.node;
 
-import io.lockstep.http.HttpService;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.StartupException;
+import io.lockstep.ops.node.NodeStop.Step;
 import io.lockstep.ops.testkit.TestControl;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
-import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.peer.RejectionReason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,13 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class NodeProcess {
   private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
   private static final long POLL_MILLIS = 10;
-  private static final long TRANSFER_MILLIS_MAX = 1_500;
-
-  /** The hand-over of the clients leaves this part of the stop timeout to the other steps. */
-  private static final long OTHER_STEPS_MILLIS = 2_000;
-
-  private static final long CLOSE_MILLIS_MAX = 1_500;
-  private static final Duration AUDIT_WAIT_MAX = Duration.ofMillis(500);
 
   private final NodeConfig config;
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -191,47 +183,34 @@ public final class NodeProcess {
   }
 
   private void stopAndWriteLog() {
-    stop();
-    LogQueue.ofProcess().stop();
+    NodeStop steps = newStop();
+    stop(steps);
+    LogQueue output = LogQueue.ofProcess();
+    output.setMaxFlushTime((int) Math.max(1, steps.millisFor(Step.OUTPUT))); // 0 has no limit.
+    output.stop();
     ended.countDown();
   }
 
-  /**
-   * Transfers leadership, ends open requests, and closes the log. The time limits of these steps
-   * add up to six seconds. Many clients take most of the stop timeout. Then waits up to half a
-   * second until the audit log is written.
-   */
+  private NodeStop newStop() {
+    return new NodeStop(
+        config.clients().stopTimeoutMillis(), System::nanoTime, TimeUnit.MILLISECONDS::sleep);
+  }
+
+  /** Transfers leadership, ends open requests, and closes the files, within the stop timeout. */
   public void stop() {
+    stop(newStop());
+  }
+
+  private void stop(NodeStop steps) {
     stopping = true;
     RunningNode parts = running;
     if (parts == null) {
       LOG.info("{} stops during startup", config.id());
-    } else {
-      stop(parts);
+      return;
     }
-  }
-
-  private void stop(RunningNode parts) {
     LOG.info("{} stops", config.id());
     try {
-      transferLeadership(parts);
-      boolean follows = !parts.raft().status().isLeader();
-      long handOverMillis = Math.max(0, config.clients().stopTimeoutMillis() - OTHER_STEPS_MILLIS);
-      awaitQuietly(
-          parts.http().handOverClients(handOverMillis), handOverMillis + 500, "client connections");
-      if (follows) {
-        transferLeadership(parts); // It may have become the leader in those seconds.
-      }
-      awaitQuietly(
-          parts.http().close(),
-          HttpService.ANNOUNCE_MILLIS_MAX + CLOSE_MILLIS_MAX,
-          "open requests");
-      CountDownLatch closed = new CountDownLatch(1);
-      parts.raft().stop(closed::countDown);
-      if (!closed.await(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-        LOG.warn("the log was not closed in time; acknowledged writes are safe");
-      }
-      awaitQuietly(parts.transport().close(), CLOSE_MILLIS_MAX, "peer connections");
+      steps.run(parts);
       parts.loops().stop();
       parts.directory().close();
       LOG.info("{} has stopped", config.id());
@@ -243,33 +222,8 @@ public final class NodeProcess {
       parts.vertx().close();
       AuditFile audit = parts.audit();
       if (audit != null) {
-        audit.close(AUDIT_WAIT_MAX);
+        audit.close(Duration.ofMillis(steps.millisFor(Step.AUDIT)));
       }
-    }
-  }
-
-  private void transferLeadership(RunningNode parts) throws InterruptedException {
-    RaftStatus status = parts.raft().status();
-    if (!status.isLeader() || status.membership().isLone(config.id())) {
-      return;
-    }
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRANSFER_MILLIS_MAX);
-    parts.raft().transferLeadership(null, TransferCause.STOPPING);
-    while (parts.raft().status().isLeader() && System.nanoTime() - deadline < 0) {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    }
-    if (parts.raft().status().isLeader()) {
-      LOG.warn("{} could not transfer leadership: no other voter was ready in time", config.id());
-    } else {
-      LOG.info("{} has transferred leadership", config.id());
-    }
-  }
-
-  private static void awaitQuietly(io.vertx.core.Future<?> closing, long millisMax, String what) {
-    try {
-      closing.await(millisMax, TimeUnit.MILLISECONDS);
-    } catch (java.util.concurrent.TimeoutException | RuntimeException late) {
-      LOG.warn("{} were not closed in time", what);
     }
   }
 }
