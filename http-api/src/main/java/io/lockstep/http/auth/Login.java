@@ -24,7 +24,7 @@ public record Login(
     this(origin, hash, password, deadlineNanos, callback, null);
   }
 
-  /** An attempt of another mechanism, such as SASL. The same limits apply to it. */
+  /** An attempt of another mechanism, such as SASL. After failures it waits for its turn. */
   public static Login withProof(
       Origin origin, Supplier<Proof> proof, long deadlineNanos, Consumer<Verdict> callback) {
     return new Login(origin, Bytes.EMPTY, "", deadlineNanos, callback, proof);

@@ -34,27 +34,19 @@ final class LoginFailures {
 
   /** Whether this password has already counted as wrong. Its repetition is no further guess. */
   boolean isRepeated(Login.Origin origin, Bytes guess, long nowNanos) {
-    return !guess.isEmpty() && current(origin, nowNanos).guesses().contains(guess);
+    return current(origin, nowNanos).guesses().contains(guess);
   }
 
   /**
    * Counts a password that was checked and is wrong.
    *
-   * @param guess its digest; empty if the mechanism hides it
+   * @param guess its digest
    */
   void add(Login.Origin origin, Bytes guess, long nowNanos) {
     increment(origin, guess, nowNanos);
     increment(allUsersAt(origin), Bytes.EMPTY, nowNanos);
     while (counts.size() > ENTRIES_MAX) {
       counts.pollFirstEntry();
-    }
-  }
-
-  /** Lets a correct login cancel a failure of its origin, while the address is below its limit. */
-  void forgiveOne(Login.Origin origin, long nowNanos) {
-    Count count = current(origin, nowNanos);
-    if (count.failures() > 0 && failures(allUsersAt(origin), nowNanos) < PER_ADDRESS) {
-      counts.put(origin, new Count(count.sinceNanos(), count.failures() - 1, count.guesses()));
     }
   }
 

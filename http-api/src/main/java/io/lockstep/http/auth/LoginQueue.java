@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Decides when the password of each login is checked. Owned by one thread, see {@link Threads}.
  *
  * <p>The logins of one origin are checked one after the other. So concurrent guesses cannot pass
- * the limit of {@link LoginFailures}, concurrent correct logins need only one hash, and origins
- * take turns in the hashing threads.
+ * the limits of {@link LoginFailures} and {@link ProofPace}, concurrent correct logins need only
+ * one hash, and origins take turns in the hashing threads.
  */
 public final class LoginQueue {
   /** Limits the memory of waiting logins, in units of {@link #weight}. */
@@ -44,7 +44,7 @@ public final class LoginQueue {
     long nanoTime();
   }
 
-  /** The logins of one origin. A hashing thread has the first one. */
+  /** The logins of one origin. A hashing thread has the first one, or it waits for its turn. */
   private static final class Waiting {
     private final Queue<Login> logins = new ArrayDeque<>();
     private int weight;
@@ -55,6 +55,7 @@ public final class LoginQueue {
   private final Map<Origin, Waiting> waiting = new HashMap<>();
   private final Map<String, Integer> weightByAddress = new HashMap<>();
   private final LoginFailures failures = new LoginFailures();
+  private final ProofPace pace = new ProofPace();
 
   /** Separate, so that invented names cannot displace the counts of real users. */
   private final LoginFailures failuresOfUnknownUsers = new LoginFailures();
@@ -106,7 +107,7 @@ public final class LoginQueue {
   }
 
   private Bytes guessOf(Login login) {
-    return login.proof() == null ? passwords.digest(login.hash(), login.password()) : Bytes.EMPTY;
+    return passwords.digest(login.hash(), login.password());
   }
 
   private void add(Login login) {
@@ -139,17 +140,22 @@ public final class LoginQueue {
     return 1 + login.password().length() / PASSWORD_CHARS_PER_WEIGHT;
   }
 
-  /** Answers the logins of an origin until one of them needs a hashing thread. */
+  /** Answers the logins of an origin until one of them must wait, or needs a hashing thread. */
   private void advance(Origin origin, Waiting queue) {
     for (Login login = queue.logins.peek(); login != null; login = queue.logins.peek()) {
-      boolean isKnown = login.proof() == null && knownOrigins.contains(origin);
-      if (!failures.allows(origin, threads.nanoTime())) {
+      boolean isPassword = login.proof() == null;
+      boolean isKnown = isPassword && knownOrigins.contains(origin);
+      long waitNanos = isPassword ? 0 : pace.waitNanos(origin, threads.nanoTime());
+      if (isPassword && !failures.allows(origin, threads.nanoTime())) {
         answerFirst(queue, Verdict.TOO_MANY);
       } else if (isLate(login)) {
         answerFirst(queue, Verdict.TIMED_OUT);
+      } else if (waitNanos > 0) {
+        threads.after(waitNanos, () -> threads.onOwner(() -> advance(origin, queue)));
+        return;
       } else if (isKnown && passwords.isCached(login.hash(), login.password())) {
         answerFirst(queue, Verdict.CORRECT);
-      } else if (failures.isRepeated(origin, guessOf(login), threads.nanoTime())) {
+      } else if (isPassword && failures.isRepeated(origin, guessOf(login), threads.nanoTime())) {
         refuseLater(removeFirst(queue));
       } else {
         Login first = login;
@@ -191,14 +197,12 @@ public final class LoginQueue {
   /** {@code result} is null if the login was not checked in time. */
   private void hashed(Origin origin, Waiting queue, @Nullable Proof result, long nanos) {
     Login login = queue.logins.element();
-    if (result == Proof.WRONG) {
+    if (result == Proof.WRONG && login.proof() != null) {
+      pace.failed(origin, threads.nanoTime());
+    } else if (result == Proof.WRONG) {
       failures.add(origin, guessOf(login), threads.nanoTime());
-      hashNanos = login.proof() == null ? nanos : hashNanos;
+      hashNanos = nanos;
     } else if (result == Proof.CORRECT) {
-      if (login.proof() != null) {
-        // Each proof differs, so an instance with a wrong password looks like one that guesses.
-        failures.forgiveOne(origin, threads.nanoTime());
-      }
       knownOrigins.addLast(origin);
       if (knownOrigins.size() > KNOWN_ORIGINS_MAX) {
         knownOrigins.removeFirst();

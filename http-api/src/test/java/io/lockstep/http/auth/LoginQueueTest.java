@@ -6,12 +6,15 @@ import static io.lockstep.http.auth.Login.Verdict.TOO_MANY;
 import static io.lockstep.http.auth.Login.Verdict.WRONG;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.http.auth.Login.Proof;
 import io.lockstep.http.auth.Login.Verdict;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -23,7 +26,7 @@ class LoginQueueTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Queue<Runnable> hashing = new ArrayDeque<>();
-  private final Queue<Runnable> timers = new ArrayDeque<>();
+  private final Queue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::at));
   private long now;
   private int hashes;
   private int guesses;
@@ -36,6 +39,8 @@ class LoginQueueTest {
                 hashes++;
                 return password.equals(RIGHT);
               }));
+
+  private record Timer(long at, Runnable task) {}
 
   private final class ManualThreads implements LoginQueue.Threads {
     @Override
@@ -50,7 +55,7 @@ class LoginQueueTest {
 
     @Override
     public void after(long nanos, Runnable task) {
-      timers.add(task);
+      timers.add(new Timer(now + nanos, task));
     }
 
     @Override
@@ -77,6 +82,15 @@ class LoginQueueTest {
   private void hashAll() {
     while (!hashing.isEmpty()) {
       hashing.remove().run();
+    }
+  }
+
+  /** Advances the clock until no login waits. */
+  private void runTimers() {
+    for (hashAll(); !timers.isEmpty(); hashAll()) {
+      Timer next = timers.remove();
+      now = Math.max(now, next.at());
+      next.task().run();
     }
   }
 
@@ -145,7 +159,7 @@ class LoginQueueTest {
   void unknownUserGetsTheSameVerdictsAsAWrongPasswordAfterADelay() {
     List<Verdict> verdicts = start(11, "nobody", HOST, "guess");
     assertEquals(List.of(TOO_MANY), verdicts);
-    timers.forEach(Runnable::run);
+    runTimers();
     assertEquals(10, Collections.frequency(verdicts, WRONG));
   }
 
@@ -199,9 +213,7 @@ class LoginQueueTest {
     for (String user : List.of("app", "nobody")) {
       List<Verdict> verdicts = start(300, user, HOST, "old");
       hashAll();
-      while (!timers.isEmpty()) {
-        timers.remove().run();
-      }
+      runTimers();
       assertEquals(Collections.nCopies(300, WRONG), verdicts);
     }
     assertEquals(1, hashes);
@@ -209,21 +221,73 @@ class LoginQueueTest {
   }
 
   @Test
-  void correctProofsCancelWrongOnesUpToTheLimitOfTheAddress() {
-    for (int i = 0; i < 200; i++) {
-      assertEquals(WRONG, prove(Login.Proof.NO_GUESS));
-      assertEquals(CORRECT, prove(Login.Proof.CORRECT));
-      assertEquals(WRONG, prove(Login.Proof.WRONG));
+  void correctProofWaitsASecondAfterAnyNumberOfWrongOnes() {
+    for (int i = 0; i < 500; i++) {
+      assertEquals(WRONG, prove(Proof.WRONG));
     }
-    assertEquals(TOO_MANY, prove(Login.Proof.WRONG));
+    long before = now;
+    for (int i = 0; i < 100; i++) {
+      assertEquals(CORRECT, prove(Proof.CORRECT));
+    }
+    assertEquals(TimeUnit.SECONDS.toNanos(1), now - before);
   }
 
-  private Verdict prove(Login.Proof proof) {
-    List<Verdict> verdicts = new ArrayList<>();
-    queue.submit(
-        Login.withProof(
-            new Login.Origin("app", HOST), () -> proof, now + TIMEOUT_NANOS, verdicts::add));
+  @Test
+  void correctProofsBuyNoGuesses() {
+    for (int i = 0; i < 190; i++) {
+      assertEquals(CORRECT, prove(Proof.CORRECT));
+      assertEquals(WRONG, prove(Proof.WRONG));
+    }
+    assertEquals(TimeUnit.SECONDS.toNanos(180), now);
+  }
+
+  @Test
+  void concurrentWrongProofsGetTenChecksAndThenOneASecond() {
+    List<Verdict> verdicts = startProofs(300, "app", HOST, Proof.WRONG);
+    List<Verdict> otherUser = startProofs(1, "other", HOST, Proof.CORRECT);
+    List<Verdict> otherAddress = startProofs(1, "app", "10.0.0.2", Proof.CORRECT);
     hashAll();
+    assertEquals(Collections.nCopies(10, WRONG), verdicts);
+    assertEquals(List.of(CORRECT), otherUser);
+    assertEquals(List.of(CORRECT), otherAddress);
+
+    runTimers();
+    assertEquals(14, Collections.frequency(verdicts, WRONG));
+    assertEquals(286, Collections.frequency(verdicts, TIMED_OUT));
+    assertEquals(CORRECT, prove(Proof.CORRECT));
+  }
+
+  @Test
+  void quietTimeRestoresTenChecksAndNoMore() {
+    assertEquals(WRONG, prove(Proof.WRONG));
+    now += TimeUnit.DAYS.toNanos(1);
+    List<Verdict> verdicts = startProofs(30, "app", HOST, Proof.WRONG);
+    hashAll();
+    assertEquals(Collections.nCopies(10, WRONG), verdicts);
+  }
+
+  @Test
+  void failuresThatTestNoPasswordDelayNobody() {
+    for (int i = 0; i < 200; i++) {
+      assertEquals(WRONG, prove(Proof.NO_GUESS));
+    }
+    assertEquals(CORRECT, prove(Proof.CORRECT));
+    assertEquals(0, now);
+  }
+
+  private List<Verdict> startProofs(int count, String user, String address, Proof proof) {
+    List<Verdict> verdicts = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      queue.submit(
+          Login.withProof(
+              new Login.Origin(user, address), () -> proof, now + TIMEOUT_NANOS, verdicts::add));
+    }
+    return verdicts;
+  }
+
+  private Verdict prove(Proof proof) {
+    List<Verdict> verdicts = startProofs(1, "app", HOST, proof);
+    runTimers();
     return verdicts.getFirst();
   }
 }

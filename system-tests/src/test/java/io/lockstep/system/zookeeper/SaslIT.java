@@ -2,7 +2,6 @@ package io.lockstep.system.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Await;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
@@ -153,17 +153,14 @@ class SaslIT {
   }
 
   @Test
-  void tenWrongPasswordsStopTheChecksForThatUserAlone() throws Exception {
-    for (int i = 0; i < 10; i++) {
-      try (RawSession session = RawSession.open(port(1))) {
-        assertEquals(Code.AUTHFAILED, SaslSteps.digest(session, "victim", "guess"));
-      }
+  void passwordThatTheNodeNeverKnewIsSlowedButLocksNobodyOut() throws Exception {
+    long began = System.nanoTime();
+    for (int i = 0; i < 12; i++) {
+      assertEquals(Code.AUTHFAILED, tryPassword("victim", "before the restart"));
     }
-    try (RawSession stopped = RawSession.open(port(1));
-        RawSession other = RawSession.open(port(1))) {
-      assertThrows(IOException.class, () -> SaslSteps.digest(stopped, "victim", "v"));
-      assertEquals(Code.OK, SaslSteps.digest(other, "kafka", "k"));
-    }
+    assertEquals(Code.OK, tryPassword("victim", "v"));
+    Duration taken = Duration.ofNanos(System.nanoTime() - began);
+    assertTrue(taken.toSeconds() >= 3, "three logins must wait a second each, not " + taken);
   }
 
   @Test

@@ -80,10 +80,8 @@ final class SaslLogin {
         audit.login(view, OpCode.SASL, dialog.accountOf(token), ErrorCodes.AUTH_FAILED);
         // A client gives up for good after AuthFailed, but it retries after a disconnection.
         connection.close(
-            "is disconnected, and must log in again: "
-                + (result == Login.Verdict.TOO_MANY
-                    ? "too many logins from its address have failed"
-                    : "this node is busy with other logins"));
+            "is disconnected, and must log in again: too many logins wait before it. Look for"
+                + " clients at its address that fail to log in");
         yield false;
       }
     };
