@@ -29,6 +29,7 @@ final class Applier<R> {
   private static final long RETRY_NANOS = 10_000_000;
 
   private final Loop loop;
+  private final Loop snapshotLoop;
   private final StateMachine<R> stateMachine;
   private final SnapshotStore snapshots;
   private final SnapshotTaker taker;
@@ -72,6 +73,15 @@ final class Applier<R> {
 
   private volatile boolean logStopped;
 
+  private volatile Release release = Release.NONE;
+
+  /** Whether the snapshot loop has let go of the state that the next restore replaces. */
+  private enum Release {
+    NONE,
+    AWAITED,
+    DONE
+  }
+
   private sealed interface Work<R> {}
 
   /**
@@ -92,6 +102,7 @@ final class Applier<R> {
     this.snapshots = parts.snapshots();
     this.taker = taker;
     this.loop = parts.loops().apply();
+    this.snapshotLoop = parts.loops().snapshots();
     this.log = log;
     this.hasher = new StateHasher(node);
     this.counters = node.snapshotCounters();
@@ -219,9 +230,29 @@ final class Applier<R> {
       unpublishedNanos = clock.nanoTime() - begin;
       recordAccess();
     } else if (arrivals.peek() instanceof Restore<R>(SnapshotMeta meta)) {
+      restoreWhenReleased(meta);
+    }
+  }
+
+  /**
+   * The heap may have no room for two states. So the restore waits for the task of the snapshot
+   * loop, which may be writing or hashing the present one.
+   */
+  private void restoreWhenReleased(SnapshotMeta meta) throws IOException {
+    if (release == Release.DONE) {
+      release = Release.NONE;
       arrivals.remove();
       queued.decrementAndGet();
       install(meta);
+    } else if (release == Release.NONE) {
+      release = Release.AWAITED;
+      taker.dropState();
+      hasher.dropState();
+      snapshotLoop.execute(
+          () -> {
+            release = Release.DONE;
+            nextTurn.schedule();
+          });
     }
   }
 

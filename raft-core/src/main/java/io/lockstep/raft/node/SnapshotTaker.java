@@ -8,12 +8,10 @@ import io.lockstep.raft.Membership;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.codec.MembershipCodec;
-import io.lockstep.raft.spi.ChunkSink;
+import io.lockstep.raft.spi.AbandonedSnapshotException;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.spi.SnapshotStore;
 import io.lockstep.raft.spi.StateMachine;
-import io.lockstep.raft.spi.StateSnapshot;
-import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +76,7 @@ final class SnapshotTaker {
   private long sharedOperations;
   private long takenNanos;
   private boolean unpublished;
+  private boolean loading;
 
   /** The size of the last snapshot. */
   private volatile long stateBytes;
@@ -88,8 +87,8 @@ final class SnapshotTaker {
   private volatile boolean saving;
   private volatile boolean requested;
 
-  /** Whether a snapshot keeps an earlier state in memory. */
-  private volatile boolean keepsState;
+  /** The state of the latest snapshot; null before the first. */
+  private volatile @Nullable KeptState kept;
 
   SnapshotTaker(NodeContext<?> node, LogWriter log) {
     NodeParts<?> parts = node.parts();
@@ -121,8 +120,21 @@ final class SnapshotTaker {
     }
   }
 
+  /**
+   * Gives up the snapshot in progress, and takes none until {@link #restored}. Called on the apply
+   * loop before a newer snapshot replaces the state.
+   */
+  void dropState() {
+    loading = true;
+    KeptState state = kept;
+    if (state != null) {
+      state.abandon();
+    }
+  }
+
   /** Called on the apply loop when the state was read from a snapshot. */
   void restored(SnapshotMeta meta, long bytes) {
+    loading = false;
     stateBytes = bytes;
     last = meta.last();
     clusterTimeMillis = meta.clusterTimeMillis();
@@ -164,24 +176,27 @@ final class SnapshotTaker {
    * Whether entries must wait. The values that they replace stay in memory until the snapshot ends.
    */
   boolean delaysEntries() {
-    return keepsState && stateMachine.isShortOfMemory();
+    KeptState state = kept;
+    return state != null && state.isKept() && stateMachine.isShortOfMemory();
   }
 
   private void takeIfDue() {
     boolean tooManySegments = entries > 0 && log.hasTooManySegments();
     boolean due = tooManySegments || requested || entriesOutweighState() || isDueEarly();
-    AppliedSnapshot snapshot = due && !saving && !unpublished ? capture() : null;
+    AppliedSnapshot snapshot = due && !saving && !unpublished && !loading ? capture() : null;
     if (snapshot == null) {
       return;
     }
     log.snapshotBegun();
     saving = true;
-    keepsState = true;
+    SnapshotMeta meta = snapshot.meta();
+    KeptState state = new KeptState(snapshot.state());
+    kept = state;
     requested = false;
     resetCounts();
     log.add(
         new LogOperation.AfterHardStates(
-            () -> snapshotLoop.execute(() -> save(snapshot, tooManySegments))));
+            () -> snapshotLoop.execute(() -> save(meta, state, tooManySegments))));
     log.wakeUp();
   }
 
@@ -199,28 +214,27 @@ final class SnapshotTaker {
         && clock.nanoTime() - takenNanos >= EARLY_PAUSE_NANOS;
   }
 
-  private void save(AppliedSnapshot snapshot, boolean tooManySegments) {
+  private void save(SnapshotMeta meta, KeptState state, boolean tooManySegments) {
     if (failure.hasFailed()) {
       return;
     }
     long begin = clock.nanoTime();
-    SnapshotMeta meta = snapshot.meta();
-    CountedState counted = new CountedState(snapshot.state());
     try {
-      try {
-        store.save(meta, counted::writeTo);
-      } finally {
-        keepsState = false;
-      }
+      store.save(meta, state::writeTo);
       long nanos = clock.nanoTime() - begin;
-      stateBytes = counted.bytes;
+      long bytes = state.bytesWritten();
+      stateBytes = bytes;
       failures = 0;
-      counters.taken(meta.last().index(), counted.bytes, nanos);
-      listener.snapshotTaken(meta, counted.bytes, nanos);
+      counters.taken(meta.last().index(), bytes, nanos);
+      listener.snapshotTaken(meta, bytes, nanos);
       saving = false;
       report.accept(new Input.SnapshotStored(meta, tooManySegments));
       apply.execute(this::takeNext);
+    } catch (AbandonedSnapshotException _) {
+      saving = false;
+      apply.execute(this::takeNext);
     } catch (NoSpaceException full) {
+      state.abandon();
       counters.failed();
       listener.snapshotFailed(full);
       long pauseMillis = options.retryMillis() << Math.min(failures++, DOUBLINGS_MAX);
@@ -238,23 +252,5 @@ final class SnapshotTaker {
   private void tryAgain() {
     saving = false;
     request();
-  }
-
-  /** Counts the bytes of a state while it is written. */
-  private static final class CountedState {
-    private final StateSnapshot state;
-    private long bytes;
-
-    CountedState(StateSnapshot state) {
-      this.state = state;
-    }
-
-    void writeTo(ChunkSink sink) throws IOException {
-      state.writeTo(
-          chunk -> {
-            bytes += chunk.length();
-            sink.put(chunk);
-          });
-    }
   }
 }

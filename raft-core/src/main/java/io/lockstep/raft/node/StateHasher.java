@@ -5,6 +5,7 @@ import io.lockstep.raft.Input;
 import io.lockstep.raft.StateDigest;
 import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,9 @@ final class StateHasher {
   private long checkpoint;
   private long appliedAtSchedule;
   private boolean idleCheckDue;
-  private boolean hashing;
-  private @Nullable Taken next;
+
+  /** The checkpoint that waits for the snapshot loop. It keeps its state in memory. */
+  private final AtomicReference<@Nullable Taken> next = new AtomicReference<>();
 
   private record Taken(long index, StateHash hash) {}
 
@@ -54,6 +56,12 @@ final class StateHasher {
       take();
     }
     scheduleIdleCheck();
+  }
+
+  /** Skips the checkpoints of the present state, which a snapshot is about to replace. */
+  void dropState() {
+    checkpoint = applied;
+    next.set(null);
   }
 
   /** Called on the apply loop when the state was read from a snapshot. */
@@ -86,32 +94,17 @@ final class StateHasher {
   /** Takes a checkpoint. It replaces one that still waits for the snapshot loop. */
   private void take() {
     checkpoint = applied;
-    next = new Taken(applied, stateMachine.hash());
-    hashNext();
-  }
-
-  private void hashNext() {
-    Taken taken = next;
-    if (taken != null && !hashing) {
-      hashing = true;
-      next = null;
-      snapshotLoop.execute(() -> hash(taken));
+    if (next.getAndSet(new Taken(applied, stateMachine.hash())) == null) {
+      snapshotLoop.execute(() -> failure.guard("state hash", this::hashNext));
     }
   }
 
-  private void hash(Taken taken) {
-    failure.guard(
-        "state hash",
-        () -> {
-          StateHash hash = taken.hash();
-          report.accept(
-              new Input.StateHashed(new StateDigest(taken.index(), hash.format(), hash.value())));
-          apply.execute(this::hashed);
-        });
-  }
-
-  private void hashed() {
-    hashing = false;
-    hashNext();
+  private void hashNext() {
+    Taken taken = next.getAndSet(null);
+    if (taken != null) {
+      StateHash hash = taken.hash();
+      report.accept(
+          new Input.StateHashed(new StateDigest(taken.index(), hash.format(), hash.value())));
+    }
   }
 }

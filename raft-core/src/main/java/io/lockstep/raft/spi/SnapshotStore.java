@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * calls {@link #receive}, and the log thread calls {@link #install}. Any thread may call {@link
  * #newest}.
  *
- * <p>After a {@link NoSpaceException} the existing snapshot is still there, and the operation may
- * be tried again. After any other {@link IOException} of {@link #save}, {@link #install} or a
- * {@link SnapshotSink} the node stops.
+ * <p>After a {@link NoSpaceException} or an {@link AbandonedSnapshotException} the existing
+ * snapshot is still there, and the operation may be tried again. After any other {@link
+ * IOException} of {@link #save}, {@link #install} or a {@link SnapshotSink} the node stops.
  */
 public interface SnapshotStore extends AutoCloseable {
   /** The newest complete snapshot; null if there is none. */

@@ -4,6 +4,7 @@ import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.spi.AbandonedSnapshotException;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.spi.SnapshotSink;
 import io.lockstep.raft.spi.SnapshotSource;
@@ -170,7 +171,7 @@ public final class SnapshotFiles implements SnapshotStore {
       }
       verify(SAVING);
       publish(SAVING, meta);
-    } catch (NoSpaceException e) {
+    } catch (NoSpaceException | AbandonedSnapshotException e) {
       directory.delete(SAVING);
       throw e;
     }

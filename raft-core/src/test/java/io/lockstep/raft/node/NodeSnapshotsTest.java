@@ -326,6 +326,29 @@ class NodeSnapshotsTest {
   }
 
   @Test
+  void ownSnapshotKeepsNoStateDuringALoad() throws IOException {
+    started();
+    installing(append(1, 3, 1), apply(1, 3));
+    assertTrue(node.trace.contains("snapshot"), "the node has begun a snapshot of its own");
+    assertTrue(node.trace.contains("restore 1 chunks"));
+    assertEquals(List.of(), node.trace.stream().filter(step -> step.startsWith("save ")).toList());
+
+    node.effects(append(10, 12, 1), apply(10, 12));
+    assertEquals(List.of(new Input.SnapshotStored(meta(12), false)), stored());
+    assertEquals(0, node.node.stats().snapshots().failed());
+  }
+
+  @Test
+  void hashKeepsNoStateDuringALoad() throws IOException {
+    started();
+    List<Entry> checkpoint = List.of(new Entry(1, 1, 1_000, EntryKind.EMPTY, Bytes.EMPTY));
+    installing(new Effect.AppendLog(1, checkpoint), new Effect.Apply(checkpoint));
+    List<String> fromLoad =
+        node.trace.subList(node.trace.indexOf("restore 1 chunks"), node.trace.size());
+    assertEquals(List.of("restore 1 chunks", "publish", "SnapshotRestored"), fromLoad);
+  }
+
+  @Test
   void earlierEntriesAreAppendedAndAppliedBeforeASnapshotIsInstalled() throws IOException {
     started();
     installing(append(1, 2, 1), apply(1, 2));

@@ -13,6 +13,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.spi.AbandonedSnapshotException;
 import io.lockstep.raft.spi.ChunkSink;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.spi.SnapshotSink;
@@ -298,6 +299,22 @@ class SnapshotFilesTest {
     assertEquals(SMALL, read(files));
     files.save(meta(20), state(large(1)));
     assertEquals(large(1), read(files));
+  }
+
+  @Test
+  void anAbandonedSnapshotLeavesNoFile() throws IOException {
+    SnapshotFiles files = open();
+    files.save(meta(10), state(SMALL));
+    assertThrows(
+        AbandonedSnapshotException.class,
+        () ->
+            files.save(
+                meta(20),
+                sink -> {
+                  sink.put(SMALL.getFirst());
+                  throw new AbandonedSnapshotException();
+                }));
+    assertEquals(List.of(name(10)), names());
   }
 
   @Test

@@ -1,0 +1,55 @@
+package io.lockstep.raft.node;
+
+import io.lockstep.raft.spi.AbandonedSnapshotException;
+import io.lockstep.raft.spi.ChunkSink;
+import io.lockstep.raft.spi.StateSnapshot;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only reference of a snapshot to its state. It lets go as soon as the state is written, so the
+ * check of the file needs no memory. The snapshot loop writes; any thread may abandon the state.
+ */
+final class KeptState {
+  private final AtomicReference<@Nullable StateSnapshot> state;
+  private long bytes;
+
+  KeptState(StateSnapshot state) {
+    this.state = new AtomicReference<>(state);
+  }
+
+  /** Whether the state is neither written nor abandoned. */
+  boolean isKept() {
+    return state.get() != null;
+  }
+
+  /** Lets go of the state. A write in progress ends at its next chunk. */
+  void abandon() {
+    state.set(null);
+  }
+
+  /** Writes the state. Called at most once. */
+  void writeTo(ChunkSink sink) throws IOException {
+    kept()
+        .writeTo(
+            chunk -> {
+              kept();
+              bytes += chunk.length();
+              sink.put(chunk);
+            });
+    state.set(null);
+  }
+
+  long bytesWritten() {
+    return bytes;
+  }
+
+  private StateSnapshot kept() throws AbandonedSnapshotException {
+    StateSnapshot kept = state.get();
+    if (kept == null) {
+      throw new AbandonedSnapshotException();
+    }
+    return kept;
+  }
+}
