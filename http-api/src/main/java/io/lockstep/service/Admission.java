@@ -59,6 +59,14 @@ final class Admission {
     return isBulkRenewal ? (long) bytes * BULK_RENEWAL_FACTOR : bytes;
   }
 
+  /**
+   * Whether requests may wait for a snapshot. Waiting ones take memory, which is short then, and
+   * must leave room for deletes.
+   */
+  boolean hasRoomToWait() {
+    return outstanding.get() <= outstandingMax / 4 && outstandingBytes.get() <= bytesMax / 4;
+  }
+
   int outstanding() {
     return outstanding.get();
   }

@@ -71,15 +71,17 @@ public final class Coordinator {
     IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
     revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
     HandOverCoalescer handOvers = new HandOverCoalescer(parts, revisionWaits, this::confirmEarly);
-    router = new ProposalRouter(parts, admission, sweeper, renewals, ids, handOvers, forwards);
-    forwardedProposals = new ForwardedProposals(parts, admission, router, sweeper);
+    memberReports = new MemberReports(parts);
+    MemoryPressure pressure = new MemoryPressure(parts, memberReports);
+    router =
+        new ProposalRouter(parts, admission, pressure, sweeper, renewals, ids, handOvers, forwards);
+    forwardedProposals = new ForwardedProposals(parts, admission, pressure, router, sweeper);
     latchWaits = new LatchWaits(parts.service(), parts.views(), sweeper, options);
     lockWaits = new LockWaits(parts, options, router, sweeper, SERVICE_PRINCIPAL);
     ticketWaits = new TicketWaits(parts, options, router, reads, sweeper, SERVICE_PRINCIPAL);
     deadlocks = new DeadlockMonitor(parts, router);
     membership = new MembershipRequests(parts, sweeper);
     disconnectReports = new DisconnectReports(parts, router, SERVICE_PRINCIPAL);
-    memberReports = new MemberReports(parts);
     housekeeping =
         new Housekeeping(
             parts,

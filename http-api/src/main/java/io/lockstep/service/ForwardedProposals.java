@@ -12,15 +12,21 @@ import org.jspecify.annotations.Nullable;
 final class ForwardedProposals {
   private final CoordinatorParts parts;
   private final Admission admission;
+  private final MemoryPressure pressure;
   private final ProposalRouter router;
   private final Sweeper sweeper;
   private final AtomicLong delayedAnswerBytes = new AtomicLong();
 
   ForwardedProposals(
-      CoordinatorParts parts, Admission admission, ProposalRouter router, Sweeper sweeper) {
+      CoordinatorParts parts,
+      Admission admission,
+      MemoryPressure pressure,
+      ProposalRouter router,
+      Sweeper sweeper) {
     this.sweeper = sweeper;
     this.parts = parts;
     this.admission = admission;
+    this.pressure = pressure;
     this.router = router;
   }
 
@@ -31,7 +37,8 @@ final class ForwardedProposals {
       refuse(from, message, RequestRefusal.NO_LEADER);
     } else if (admission.isShuttingDown() && message.priority() != RequestPriority.SERVICE) {
       refuse(from, message, RequestRefusal.SHUTTING_DOWN);
-    } else if (!admission.enter(message.priority(), message.payload().length())) {
+    } else if (pressure.blocksLarge(message.priority(), message.payload().length())
+        || !admission.enter(message.priority(), message.payload().length())) {
       refuse(from, message, RequestRefusal.OVERLOADED);
     } else {
       router.propose(

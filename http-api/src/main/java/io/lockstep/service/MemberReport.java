@@ -54,7 +54,8 @@ public record MemberReport(
     List<PredecessorMember> predecessorMembers,
     Bottlenecks bottlenecks,
     ClientPorts ports,
-    @Nullable ClientLoad clients) {
+    @Nullable ClientLoad clients,
+    SnapshotStrain strain) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -143,7 +144,8 @@ public record MemberReport(
         parts.transport().predecessorMembers(),
         Bottlenecks.of(parts, status.membership().members()),
         host.ports(),
-        clients);
+        clients,
+        SnapshotStrain.of(parts));
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -186,7 +188,7 @@ public record MemberReport(
     if (clients != null) {
       clients.write(out);
     }
-    return out.toBytes();
+    return out.u8(strain.code).toBytes();
   }
 
   static MemberReport decode(Bytes bytes) {
@@ -208,7 +210,8 @@ public record MemberReport(
         in.remaining() > 0 ? predecessorMembers(in) : List.of(),
         in.remaining() > 0 ? Bottlenecks.read(in) : Bottlenecks.NONE,
         in.remaining() > 0 ? ClientPorts.read(in) : ClientPorts.NONE,
-        in.remaining() > 0 && in.bool() ? ClientLoad.read(in) : null);
+        in.remaining() > 0 && in.bool() ? ClientLoad.read(in) : null,
+        in.remaining() > 0 ? SnapshotStrain.ofCode(in.u8()) : SnapshotStrain.NONE);
   }
 
   private static List<PredecessorMember> predecessorMembers(ByteReader in) {

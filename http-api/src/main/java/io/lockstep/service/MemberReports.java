@@ -35,6 +35,9 @@ public final class MemberReports {
   private final ClientBalance balance = new ClientBalance();
   private volatile Supplier<@Nullable ClientLoad> clients = () -> null;
 
+  /** The strain in the latest reports of this node. Used by the service loop only. */
+  private SnapshotStrain strain = SnapshotStrain.NONE;
+
   /**
    * A received report.
    *
@@ -44,8 +47,12 @@ public final class MemberReports {
    */
   private record Received(MemberReport report, long atNanos, boolean connected, long commitIndex) {
     boolean isServing(long nowNanos) {
+      return isWithin(PERIOD_NANOS, nowNanos);
+    }
+
+    boolean isWithin(long stalenessNanosMax, long nowNanos) {
       long stalenessNanos = TimeUnit.MILLISECONDS.toNanos(report.stalenessMillis());
-      return isCurrent(nowNanos) && stalenessNanos >= 0 && stalenessNanos < PERIOD_NANOS;
+      return isCurrent(nowNanos) && stalenessNanos >= 0 && stalenessNanos < stalenessNanosMax;
     }
 
     boolean isCurrent(long nowNanos) {
@@ -100,9 +107,28 @@ public final class MemberReports {
     balance.update(own == null || !isVoter ? 0 : own.connections(), others, nowNanos);
   }
 
-  /** Sends the reports that are due. A member gets its first one as soon as it is connected. */
+  /** A member that is far behind does not count, because fewer writes would not help it. */
+  boolean isAnotherShortOfMemory() {
+    for (Received last : received.values()) {
+      if (last.report().strain() == SnapshotStrain.SHORT_OF_MEMORY
+          && last.isWithin(CURRENT_NANOS, parts.clock().nanoTime())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Sends the reports that are due. A member gets one as soon as it is connected, and when the
+   * strain of this node has changed.
+   */
   void sendDue(RaftStatus status, long nowNanos) {
     updateBalance(status, nowNanos);
+    SnapshotStrain present = SnapshotStrain.of(parts);
+    if (present != strain) {
+      strain = present;
+      sentAtNanos.clear();
+    }
     @Nullable Bytes report = null;
     for (NodeId member : status.membership().members()) {
       Long sentAt = sentAtNanos.get(member);

@@ -85,6 +85,7 @@ final class ProposalRouter {
   private final CoordinatorParts parts;
   private final LevelGate gate;
   private final Admission admission;
+  private final MemoryPressure pressure;
   private final Sweeper sweeper;
   private final RenewalBatcher renewals;
   private final IdAllocator ids;
@@ -95,6 +96,7 @@ final class ProposalRouter {
   ProposalRouter(
       CoordinatorParts parts,
       Admission admission,
+      MemoryPressure pressure,
       Sweeper sweeper,
       RenewalBatcher renewals,
       IdAllocator ids,
@@ -104,6 +106,7 @@ final class ProposalRouter {
     raft = parts.raft();
     this.gate = new LevelGate(parts);
     this.admission = admission;
+    this.pressure = pressure;
     this.sweeper = sweeper;
     this.renewals = renewals;
     this.ids = ids;
@@ -206,12 +209,29 @@ final class ProposalRouter {
 
   /** Sends a submission at its turn if a leader is known. Otherwise the next sweep tries again. */
   void trySend(Submission submission) {
-    if (raft.status().leader() != null) {
+    if (raft.status().leader() != null && !holdsBack(submission)) {
       windows.offer(submission);
     }
   }
 
+  /** A request waits outside its window, so that the deletes in that window pass it. */
+  private boolean holdsBack(Submission submission) {
+    if (!pressure.holds(submission)) {
+      return false;
+    }
+    if (admission.hasRoomToWait()) {
+      submission.holdBack();
+    } else if (submission.begin()) {
+      submission.refused(RequestRefusal.OVERLOADED);
+    }
+    return true;
+  }
+
   private void send(Submission submission) {
+    if (holdsBack(submission)) {
+      return;
+    }
+    pressure.sent(submission);
     RaftStatus status = raft.status();
     if (status.isLeader()) {
       propose(submission);

@@ -4,7 +4,10 @@ package io.lockstep.service;
 public enum RequestRefusal {
   /** No leader accepted the request before its deadline, or no leader was known. */
   NO_LEADER,
-  /** A limit on outstanding requests is reached, or the leader's commits have stalled. */
+  /**
+   * A limit on outstanding requests is reached, the leader's commits have stalled, or a member is
+   * short of memory for a snapshot.
+   */
   OVERLOADED,
   /** The leader's log disk has only its reserve left, and the request may grow the state. */
   NO_SPACE,

@@ -76,6 +76,13 @@ final class Submission extends Proposal implements Sweeper.Task {
     queued = true;
   }
 
+  /** The request waits for {@link MemoryPressure} to end. Each sweep tries it again. */
+  void holdBack() {
+    freeSlot();
+    lastRefusal = RequestRefusal.OVERLOADED;
+    queued = false;
+  }
+
   /** The next attempt counts against a window until it has an outcome. */
   void occupy(SendWindow.Slot taken) {
     slot = taken;

@@ -94,6 +94,7 @@ class ClusterLevelTest {
         List.of(),
         Bottlenecks.NONE,
         ClientPorts.NONE,
-        null);
+        null,
+        SnapshotStrain.NONE);
   }
 }

@@ -63,6 +63,7 @@ final class CoordinatorFixture {
   final KvStateMachine states = new KvStateMachine(this::published);
   final Coordinator coordinator;
   Room room = Room.AMPLE;
+  boolean shortOfMemory;
   long forceNanos;
   long term = 1;
   @Nullable NodeId leader = SELF;
@@ -344,6 +345,11 @@ final class CoordinatorFixture {
     @Override
     public Room room() {
       return room;
+    }
+
+    @Override
+    public boolean isShortOfMemory() {
+      return shortOfMemory;
     }
 
     @Override

@@ -51,7 +51,8 @@ class LeaderPlacementTest {
             List.of(),
             Bottlenecks.NONE,
             ClientPorts.NONE,
-            null),
+            null,
+            SnapshotStrain.NONE),
         age,
         0);
   }

@@ -76,7 +76,8 @@ class MemberReportsTest {
         List.of(replaced),
         Bottlenecks.NONE,
         ClientPorts.NONE,
-        null);
+        null,
+        SnapshotStrain.NONE);
   }
 
   private void arrive(MemberReport report) {

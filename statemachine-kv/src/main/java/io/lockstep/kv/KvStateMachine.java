@@ -134,8 +134,8 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   }
 
   @Override
-  public boolean isShortOfMemory() {
-    return heap.isNearlyFull().getAsBoolean();
+  public Heap heap() {
+    return heap;
   }
 
   /** The state that was published last. */

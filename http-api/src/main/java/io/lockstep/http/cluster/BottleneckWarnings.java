@@ -4,12 +4,13 @@ import io.lockstep.raft.FullLink;
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.Bottlenecks;
 import io.lockstep.service.ClientLoad;
+import io.lockstep.service.SnapshotStrain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Names the slow disk, the full links and the waiting handshakes of a member. */
+/** Names the slow disk, the full links, the snapshot and the waiting handshakes of a member. */
 final class BottleneckWarnings {
   private static final long SLOW_FORCE_MILLIS = 500;
 
@@ -43,6 +44,18 @@ final class BottleneckWarnings {
               link.delayMillis()));
     }
     return warnings;
+  }
+
+  static List<String> ofSnapshot(NodeId member, SnapshotStrain strain, long reportAgeMillis) {
+    return switch (reportAgeMillis > REPORT_MILLIS_MAX ? SnapshotStrain.NONE : strain) {
+      case NONE -> List.of();
+      case SHORT_OF_MEMORY ->
+          List.of(
+              "The heap of "
+                  + member.text()
+                  + " is nearly full, so large writes wait until it has written its snapshot."
+                  + " Give it a larger heap or a faster disk.");
+    };
   }
 
   static List<String> ofClients(NodeId member, @Nullable ClientLoad load, long reportAgeMillis) {

@@ -155,6 +155,8 @@ public final class ClusterResource {
         bottlenecks.addAll(
             BottleneckWarnings.of(member, known.report().bottlenecks(), known.ageMillis()));
         bottlenecks.addAll(
+            BottleneckWarnings.ofSnapshot(member, known.report().strain(), known.ageMillis()));
+        bottlenecks.addAll(
             BottleneckWarnings.ofClients(member, known.report().clients(), known.ageMillis()));
       }
     }

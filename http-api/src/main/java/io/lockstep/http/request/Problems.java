@@ -33,7 +33,8 @@ public final class Problems {
           case OVERLOADED ->
               Problem.of(
                   ProblemCode.OVERLOADED,
-                  "too many requests are pending, or the leader cannot commit: retry later");
+                  "too many requests are pending, the leader cannot commit, or a member is short"
+                      + " of memory: retry later");
           case NO_SPACE ->
               Problem.of(
                   ProblemCode.NO_SPACE,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.FullLink;
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.Bottlenecks;
+import io.lockstep.service.SnapshotStrain;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +21,14 @@ class BottleneckWarningsTest {
     assertEquals(2, warnings.size());
     assertTrue(warnings.get(0).startsWith("The disk of n1 is slow: an fsync takes 1200 ms."));
     assertTrue(warnings.get(1).startsWith("The link from n1 to n2 is full: it carries 4.9 MB/s"));
+  }
+
+  @Test
+  void shortageOfMemoryIsNamedWhileItsReportIsRecent() {
+    SnapshotStrain strain = SnapshotStrain.SHORT_OF_MEMORY;
+    String warning = BottleneckWarnings.ofSnapshot(N1, strain, 0).getFirst();
+    assertTrue(warning.startsWith("The heap of n1 is nearly full, so large writes wait"));
+    assertEquals(List.of(), BottleneckWarnings.ofSnapshot(N1, strain, 6_000));
   }
 
   @Test

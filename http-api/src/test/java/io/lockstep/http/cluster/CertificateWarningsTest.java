@@ -10,6 +10,7 @@ import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.service.Bottlenecks;
 import io.lockstep.service.ClientPorts;
 import io.lockstep.service.MemberReport;
+import io.lockstep.service.SnapshotStrain;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +58,8 @@ class CertificateWarningsTest {
         List.of(),
         Bottlenecks.NONE,
         ClientPorts.NONE,
-        null);
+        null,
+        SnapshotStrain.NONE);
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

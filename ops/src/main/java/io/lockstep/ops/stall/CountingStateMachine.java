@@ -2,6 +2,7 @@ package io.lockstep.ops.stall;
 
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.spi.ChunkSource;
+import io.lockstep.raft.spi.Heap;
 import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
 import io.lockstep.raft.spi.StateSnapshot;
@@ -66,7 +67,7 @@ public final class CountingStateMachine<R> implements StateMachine<R> {
   }
 
   @Override
-  public boolean isShortOfMemory() {
-    return machine.isShortOfMemory();
+  public Heap heap() {
+    return machine.heap();
   }
 }

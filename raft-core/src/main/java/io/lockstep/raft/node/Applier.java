@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * durably. Later batches wait for it.
  */
 final class Applier<R> {
-  private static final long RETRY_NANOS = 10_000_000;
-
-  private final Loop loop;
   private final Loop snapshotLoop;
   private final StateMachine<R> stateMachine;
   private final SnapshotStore snapshots;
@@ -61,7 +58,6 @@ final class Applier<R> {
 
   private int position;
   private long applied;
-  private boolean hasRetry;
 
   /** The number of entries that are applied and not published yet, and the time that they took. */
   private int unpublished;
@@ -101,7 +97,6 @@ final class Applier<R> {
     this.stateMachine = parts.stateMachine();
     this.snapshots = parts.snapshots();
     this.taker = taker;
-    this.loop = parts.loops().apply();
     this.snapshotLoop = parts.loops().snapshots();
     this.log = log;
     this.hasher = new StateHasher(node);
@@ -184,9 +179,7 @@ final class Applier<R> {
       return;
     }
     try {
-      if (unpublished == 0 && !logStopped && taker.delaysEntries()) {
-        retryLater();
-      } else if (unpublished == 0) {
+      if (unpublished == 0) {
         applyWaiting();
       }
       if (stateMachine.accessIndex() <= accessRecorded) {
@@ -200,18 +193,6 @@ final class Applier<R> {
     } catch (Throwable cause) {
       failure.fail("applier", cause);
       failAll();
-    }
-  }
-
-  private void retryLater() {
-    if (!hasRetry) {
-      hasRetry = true;
-      loop.executeAfter(
-          RETRY_NANOS,
-          () -> {
-            hasRetry = false;
-            wakeUp();
-          });
     }
   }
 

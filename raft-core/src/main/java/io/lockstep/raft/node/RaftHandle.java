@@ -48,6 +48,12 @@ public interface RaftHandle<R> {
   /** The level of free space on the log's disk. */
   Room room();
 
+  /**
+   * Whether a snapshot in progress keeps an earlier state, and the heap has little room for further
+   * values. Large writes should then stay out of the log. It ends with the snapshot.
+   */
+  boolean isShortOfMemory();
+
   /** How long the log's disk takes for a force at present; 0 if the log is idle. */
   long forceNanos();
 

@@ -52,6 +52,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
   private final NodeClock clock;
   private final NodeFailure failure;
   private final LogWriter log;
+  private final SnapshotTaker taker;
   private final Applier<R> applier;
   private final RecoveryTracker recoveryTracker;
   private final SnapshotTransfers transfers;
@@ -85,7 +86,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
     this.nextTurn = new CoalescedTask(parts.loops().raft(), this::turn);
     NodeContext<R> context = new NodeContext<>(parts, failure, snapshotCounters, this::report);
     this.log = new LogWriter(context, nextTurn::schedule);
-    SnapshotTaker taker = new SnapshotTaker(context, log);
+    this.taker = new SnapshotTaker(context, log);
     this.applier = new Applier<>(context, taker, log);
     this.recoveryTracker = new RecoveryTracker(log, parts.listener());
     this.transfers = new SnapshotTransfers(context, this::status, taker::request);
@@ -265,6 +266,11 @@ public final class RaftNode<R> implements RaftHandle<R> {
   @Override
   public Room room() {
     return log.room();
+  }
+
+  @Override
+  public boolean isShortOfMemory() {
+    return taker.isShortOfMemory();
   }
 
   @Override

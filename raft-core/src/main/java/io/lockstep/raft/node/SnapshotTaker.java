@@ -9,9 +9,11 @@ import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.codec.MembershipCodec;
 import io.lockstep.raft.spi.AbandonedSnapshotException;
+import io.lockstep.raft.spi.Heap;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.spi.SnapshotStore;
 import io.lockstep.raft.spi.StateMachine;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Each operation of a shared entry counts as an entry. Thousands of quiet clients add many such
  * operations to a small state, and wait for their replay after an outage. That state is quicker to
  * write than to replay, so it gets a snapshot early.
+ *
+ * <h2>When the heap is nearly full</h2>
+ *
+ * The values that later entries replace stay in memory until the snapshot is written. Entries never
+ * wait for that, because renewals are among them. The node reports that it is {@linkplain
+ * #isShortOfMemory short of memory}, so that large writes stay out of the log. If entries go on
+ * filling the heap, the node abandons the snapshot and tries again.
  *
  * <h2>Why a snapshot waits for the hard state</h2>
  *
@@ -55,7 +64,11 @@ final class SnapshotTaker {
   /** While the disk is full, the retry delay doubles at most this many times. */
   private static final int DOUBLINGS_MAX = 5;
 
+  /** Entries may add this part of the heap to a heap that is nearly full. */
+  private static final long OVERFLOW_DIVISOR = 32;
+
   private final StateMachine<?> stateMachine;
+  private final Heap heap;
   private final SnapshotStore store;
   private final Loop apply;
   private final Loop snapshotLoop;
@@ -73,6 +86,7 @@ final class SnapshotTaker {
   private Membership membership;
   private long entries;
   private long entryBytes;
+  private long entryBytesWithRoom;
   private long sharedOperations;
   private long takenNanos;
   private boolean unpublished;
@@ -87,12 +101,16 @@ final class SnapshotTaker {
   private volatile boolean saving;
   private volatile boolean requested;
 
+  /** Whether writes must wait for the attempt after an abandoned one. Set by the snapshot loop. */
+  private volatile boolean asksForRoom;
+
   /** The state of the latest snapshot; null before the first. */
   private volatile @Nullable KeptState kept;
 
   SnapshotTaker(NodeContext<?> node, LogWriter log) {
     NodeParts<?> parts = node.parts();
     this.stateMachine = parts.stateMachine();
+    this.heap = stateMachine.heap();
     this.store = parts.snapshots();
     this.apply = parts.loops().apply();
     this.snapshotLoop = parts.loops().snapshots();
@@ -126,10 +144,7 @@ final class SnapshotTaker {
    */
   void dropState() {
     loading = true;
-    KeptState state = kept;
-    if (state != null) {
-      state.abandon();
-    }
+    abandon();
   }
 
   /** Called on the apply loop when the state was read from a snapshot. */
@@ -145,6 +160,7 @@ final class SnapshotTaker {
   private void resetCounts() {
     entries = 0;
     entryBytes = 0;
+    entryBytesWithRoom = 0;
     sharedOperations = 0;
     takenNanos = clock.nanoTime();
   }
@@ -169,15 +185,33 @@ final class SnapshotTaker {
   /** Called on the apply loop when the applied entries are published and reported to the core. */
   void published() {
     unpublished = false;
+    abandonIfHeapOverflows();
     takeIfDue();
   }
 
-  /**
-   * Whether entries must wait. The values that they replace stay in memory until the snapshot ends.
-   */
-  boolean delaysEntries() {
+  /** As {@link RaftHandle#isShortOfMemory}. */
+  boolean isShortOfMemory() {
+    return asksForRoom || fillsHeap();
+  }
+
+  private boolean fillsHeap() {
     KeptState state = kept;
-    return state != null && state.isKept() && stateMachine.isShortOfMemory();
+    return state != null && state.isKept() && heap.isNearlyFull().getAsBoolean();
+  }
+
+  private void abandonIfHeapOverflows() {
+    if (!fillsHeap()) {
+      entryBytesWithRoom = entryBytes;
+    } else if (entryBytes - entryBytesWithRoom > heap.bytesMax() / OVERFLOW_DIVISOR) {
+      abandon();
+    }
+  }
+
+  private void abandon() {
+    KeptState state = kept;
+    if (state != null) {
+      state.abandon();
+    }
   }
 
   private void takeIfDue() {
@@ -220,7 +254,12 @@ final class SnapshotTaker {
     }
     long begin = clock.nanoTime();
     try {
-      store.save(meta, state::writeTo);
+      store.save(
+          meta,
+          sink -> {
+            state.writeTo(sink);
+            asksForRoom = false;
+          });
       long nanos = clock.nanoTime() - begin;
       long bytes = state.bytesWritten();
       stateBytes = bytes;
@@ -230,18 +269,40 @@ final class SnapshotTaker {
       saving = false;
       report.accept(new Input.SnapshotStored(meta, tooManySegments));
       apply.execute(this::takeNext);
-    } catch (AbandonedSnapshotException _) {
-      saving = false;
-      apply.execute(this::takeNext);
+    } catch (AbandonedSnapshotException cause) {
+      abandoned(meta, cause);
     } catch (NoSpaceException full) {
       state.abandon();
-      counters.failed();
-      listener.snapshotFailed(full);
-      long pauseMillis = options.retryMillis() << Math.min(failures++, DOUBLINGS_MAX);
-      snapshotLoop.executeAfter(TimeUnit.MILLISECONDS.toNanos(pauseMillis), this::tryAgain);
+      asksForRoom = false;
+      tryAgainLater(full, Math.min(failures++, DOUBLINGS_MAX));
     } catch (Throwable cause) {
       failure.fail("snapshot", cause);
     }
+  }
+
+  /**
+   * The writes stop before the next attempt begins. If that does not help either, this node is
+   * catching up, or its leader is of version 0.7.0 or earlier. Writes then go on for a long pause.
+   */
+  private void abandoned(SnapshotMeta meta, AbandonedSnapshotException cause) {
+    SnapshotMeta newest = store.newest();
+    boolean isReplaced = newest != null && newest.last().index() > meta.last().index();
+    if (isReplaced) {
+      asksForRoom = false;
+      saving = false;
+      apply.execute(this::takeNext);
+    } else {
+      boolean hasAsked = asksForRoom;
+      asksForRoom = !hasAsked;
+      tryAgainLater(cause, hasAsked ? DOUBLINGS_MAX : 0);
+    }
+  }
+
+  private void tryAgainLater(IOException cause, int doublings) {
+    counters.failed();
+    listener.snapshotFailed(cause);
+    long pauseMillis = options.retryMillis() << doublings;
+    snapshotLoop.executeAfter(TimeUnit.MILLISECONDS.toNanos(pauseMillis), this::tryAgain);
   }
 
   /** A snapshot may have become due while the last one was written. */

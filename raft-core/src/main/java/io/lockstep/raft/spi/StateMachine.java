@@ -44,9 +44,9 @@ public interface StateMachine<R> {
    */
   void publish();
 
-  /** Whether further entries must wait until the snapshot in progress has let go of its state. */
-  default boolean isShortOfMemory() {
-    return false;
+  /** The memory that holds the states. */
+  default Heap heap() {
+    return Heap.UNLIMITED;
   }
 
   /** The state after the last applied entry. O(1). */

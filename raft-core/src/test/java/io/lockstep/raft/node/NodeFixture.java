@@ -13,6 +13,7 @@ import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.journal.MemoryRepairs;
 import io.lockstep.raft.spi.ChunkSource;
+import io.lockstep.raft.spi.Heap;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.spi.StateHash;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node with a scripted core on virtual time, and a trace of its operations. */
 final class NodeFixture {
+  static final int HEAP_BYTES = 1 << 20;
   static final NodeId SELF = new NodeId("n1");
   static final NodeId PEER = new NodeId("n2");
 
@@ -83,8 +85,8 @@ final class NodeFixture {
     }
 
     @Override
-    public boolean isShortOfMemory() {
-      return isShort.getAsBoolean();
+    public Heap heap() {
+      return new Heap(HEAP_BYTES, isShort);
     }
 
     @Override

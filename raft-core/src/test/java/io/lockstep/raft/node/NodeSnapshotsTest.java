@@ -32,8 +32,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when a node takes, sends and installs snapshots, and how it starts with one. */
 class NodeSnapshotsTest {
@@ -107,20 +105,6 @@ class NodeSnapshotsTest {
     node.time.passMillis(10_000);
     node.effects(append(23, 23, 1), apply(23, 23));
     assertEquals(2, stored().size());
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void entriesWaitForASnapshotOnlyIfMemoryIsShort(boolean isShort) {
-    node.shortOfMemory = isShort;
-    started().effectsNow(append(1, 4, 1), apply(1, 3));
-    node.effectsNow(apply(4, 4));
-    assertEquals(List.of(), stored());
-    assertEquals(!isShort, node.trace.contains("apply 4"));
-
-    node.time.passMillis(50);
-    assertEquals(1, stored().size());
-    assertTrue(node.trace.contains("apply 4"));
   }
 
   @Test

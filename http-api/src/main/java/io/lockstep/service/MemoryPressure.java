@@ -1,0 +1,63 @@
+package io.lockstep.service;
+
+import io.lockstep.kv.command.RequestPriority;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Keeps writes out of the log while a member is short of memory for its snapshot (ADR 43). Each
+ * member must apply an entry at once, so this is the last place where a write can wait without
+ * delaying a renewal. Thread-safe.
+ */
+final class MemoryPressure {
+  /** Small writes go on at this rate, because some clients hold their locks by them. */
+  static final long SMALL_BYTES_PER_SECOND = 128 << 10;
+
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private record Second(long beginNanos, long bytes) {}
+
+  private final CoordinatorParts parts;
+  private final MemberReports reports;
+  private final AtomicReference<Second> smallWrites;
+
+  MemoryPressure(CoordinatorParts parts, MemberReports reports) {
+    this.parts = parts;
+    this.reports = reports;
+    this.smallWrites = new AtomicReference<>(new Second(parts.clock().nanoTime(), 0));
+  }
+
+  /** Whether a request is large, may grow the state, and must not enter the log now. */
+  boolean blocksLarge(RequestPriority priority, int bytes) {
+    return bytes > Admission.SMALL_BYTES && priority.growsState() && isHigh();
+  }
+
+  /** Whether a request of this node must wait. */
+  boolean holds(Submission submission) {
+    return blocksLarge(submission.priority, submission.payload.length())
+        || (isPaced(submission) && present(smallWrites.get()).bytes() >= SMALL_BYTES_PER_SECOND);
+  }
+
+  void sent(Submission submission) {
+    if (isPaced(submission)) {
+      smallWrites.updateAndGet(
+          last -> {
+            Second second = present(last);
+            return new Second(second.beginNanos(), second.bytes() + submission.payload.length());
+          });
+    }
+  }
+
+  private boolean isPaced(Submission submission) {
+    return submission.priority == RequestPriority.WRITE && isHigh();
+  }
+
+  private Second present(Second last) {
+    long now = parts.clock().nanoTime();
+    return now - last.beginNanos() < SECOND_NANOS ? last : new Second(now, 0);
+  }
+
+  private boolean isHigh() {
+    return parts.raft().isShortOfMemory() || reports.isAnotherShortOfMemory();
+  }
+}

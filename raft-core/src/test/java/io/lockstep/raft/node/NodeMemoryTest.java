@@ -1,0 +1,111 @@
+package io.lockstep.raft.node;
+
+import static io.lockstep.raft.node.NodeFixture.append;
+import static io.lockstep.raft.node.NodeFixture.entries;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.raft.Effect;
+import io.lockstep.raft.Entry;
+import io.lockstep.raft.EntryKind;
+import io.lockstep.raft.RaftOptions;
+import io.lockstep.raft.SnapshotOptions;
+import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.spi.NoSpaceException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node whose heap is nearly full while it writes a snapshot. */
+class NodeMemoryTest {
+  private static final long RETRY_MILLIS = 200;
+
+  private final NodeFixture node = new NodeFixture();
+
+  @BeforeEach
+  void beginSnapshot() {
+    node.raftOptions =
+        RaftOptions.LAN.withSnapshots(new SnapshotOptions(3, 1 << 30, 4, 0, 0, RETRY_MILLIS));
+    node.shortOfMemory = true;
+    node.start().effectsNow(append(1, 3, 1), new Effect.Apply(entries(1, 3, 1)));
+  }
+
+  private void apply(long index, int bytes) {
+    List<Entry> entry =
+        List.of(new Entry(index, 1, 0, EntryKind.COMMAND, Bytes.wrap(new byte[bytes])));
+    node.effectsNow(new Effect.AppendLog(1, entry), new Effect.Apply(entry));
+    assertTrue(node.trace.contains("apply " + index), "an entry never waits for a snapshot");
+  }
+
+  private void overflow(long index) {
+    apply(index, NodeFixture.HEAP_BYTES / 16);
+    node.time.passMillis(10);
+  }
+
+  private List<String> saved() {
+    return node.trace.stream().filter(step -> step.matches("save \\d+")).toList();
+  }
+
+  private void awaitNextAttempt() {
+    node.trace.clear();
+    for (int millis = 0; millis <= RETRY_MILLIS && !node.trace.contains("snapshot"); millis++) {
+      assertTrue(node.node.isShortOfMemory(), "writes stop before the next attempt");
+      node.time.passMillis(1);
+    }
+    assertTrue(node.trace.contains("snapshot"));
+  }
+
+  @Test
+  void entriesAreAppliedAndTheShortageEndsWithTheSnapshot() {
+    apply(4, 100);
+    assertEquals(List.of(), saved());
+    assertTrue(node.node.isShortOfMemory());
+
+    node.time.passMillis(10);
+    assertEquals(List.of("save 3"), saved());
+    assertFalse(node.node.isShortOfMemory(), "a full heap alone stops no writes");
+  }
+
+  @Test
+  void heapWithRoomKeepsTheSnapshotAndStopsNoWrites() {
+    node.shortOfMemory = false;
+    assertFalse(node.node.isShortOfMemory());
+    overflow(4);
+    assertEquals(List.of("save 3"), saved());
+  }
+
+  @Test
+  void snapshotIsAbandonedIfWritesGoOnAndSucceedsOnceTheyStop() {
+    overflow(4);
+    assertEquals(List.of(), saved());
+    assertEquals(1, node.node.stats().snapshots().failed());
+
+    node.shortOfMemory = false;
+    awaitNextAttempt();
+    node.time.passMillis(10);
+    assertEquals(List.of("save 4"), saved());
+    assertFalse(node.node.isShortOfMemory());
+  }
+
+  @Test
+  void writesGoOnIfStoppingThemHasNotHelped() {
+    overflow(4);
+    awaitNextAttempt();
+    overflow(5);
+    assertEquals(2, node.node.stats().snapshots().failed());
+    assertFalse(node.node.isShortOfMemory());
+
+    node.time.passMillis(33 * RETRY_MILLIS);
+    assertEquals(List.of("save 5"), saved());
+  }
+
+  @Test
+  void fullDiskEndsTheShortage() {
+    overflow(4);
+    node.snapshots.failure = new NoSpaceException("full");
+    awaitNextAttempt();
+    node.time.passMillis(10);
+    assertFalse(node.node.isShortOfMemory());
+  }
+}
