@@ -141,11 +141,8 @@ public record EtcdError(int code, String message, int status) {
   /** The error for a problem that the HTTP server found. */
   public static EtcdError of(Problem problem) {
     return switch (problem.code()) {
-      case NO_LEADER ->
-          RecoveryProblem.matches(problem)
-              ? new EtcdError(UNAVAILABLE, "etcdserver: " + problem.detail())
-              : of(RequestRefusal.NO_LEADER);
-      case OVERLOADED -> of(RequestRefusal.OVERLOADED);
+      case NO_LEADER -> unlessRecovering(problem, RequestRefusal.NO_LEADER);
+      case OVERLOADED -> unlessRecovering(problem, RequestRefusal.OVERLOADED);
       case SHUTTING_DOWN -> of(RequestRefusal.SHUTTING_DOWN);
       case DIVERGED -> of(RequestRefusal.DIVERGED);
       case NOT_CONFIRMED -> of(RequestRefusal.NOT_CONFIRMED);
@@ -164,5 +161,11 @@ public record EtcdError(int code, String message, int status) {
               ? argument(problem.detail())
               : new EtcdError(UNAVAILABLE, "etcdserver: " + problem.detail());
     };
+  }
+
+  private static EtcdError unlessRecovering(Problem problem, RequestRefusal usual) {
+    return RecoveryProblem.matches(problem)
+        ? new EtcdError(UNAVAILABLE, "etcdserver: " + problem.detail())
+        : of(usual);
   }
 }

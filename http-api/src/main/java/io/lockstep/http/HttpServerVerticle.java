@@ -9,6 +9,7 @@ import io.lockstep.http.dispatch.RecoveryGate;
 import io.lockstep.http.dispatch.RequestDispatcher;
 import io.lockstep.http.resource.ProblemsResource;
 import io.lockstep.http.resource.Router;
+import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.GradualStop;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
@@ -101,7 +102,8 @@ final class HttpServerVerticle implements Deployable {
             union(MONITORING, protocol.monitoringPaths()),
             new CertificateCheck(
                 union(WITHOUT_CERTIFICATE, protocol.pathsWithoutCertificate()), protocol::errorsAt),
-            new RecoveryGate(httpLoop, parts, this::showsNoData, protocol::errorsAt),
+            new RecoveryGate(
+                httpLoop, parts, this::showsNoData, this::needsNoKeys, protocol::errorsAt),
             protocol::prepare);
     HttpServer httpServer =
         vertx
@@ -219,6 +221,10 @@ final class HttpServerVerticle implements Deployable {
         || path.startsWith(DocsResource.PREFIX)
         || path.startsWith(ProblemsResource.PATH)
         || List.of(RootResource.PATH, DocsResource.PATH, OpenApiResource.PATH).contains(path);
+  }
+
+  private boolean needsNoKeys(Exchange exchange) {
+    return KeylessRequests.contains(exchange) || protocol.needsNoKeys(exchange.target().path());
   }
 
   private static Set<String> union(Set<String> first, Set<String> second) {

@@ -24,6 +24,9 @@ public interface PortProtocol {
   /** Whether a node may serve this path before it has recovered its users and permissions. */
   boolean showsNoData(String path);
 
+  /** Whether this path renews, releases or deletes, which a node does during a load too. */
+  boolean needsNoKeys(String path);
+
   /** The format of errors at this path; null if the path belongs to the HTTP API. */
   @Nullable ErrorFormat errorsAt(String path);
 

@@ -58,6 +58,11 @@ record RunningNode(Coordinator coordinator, ClusterDirectory directory) implemen
   }
 
   @Override
+  public boolean isLoading() {
+    return coordinator.isLoading();
+  }
+
+  @Override
   public @Nullable String takeMove() {
     return coordinator.reports().balance().takeMove();
   }

@@ -292,6 +292,11 @@ public final class Coordinator {
     return status().state().mayServe();
   }
 
+  /** Whether this node has dropped its keys, znodes and history, to load a snapshot. */
+  public boolean isLoading() {
+    return view().isUnloaded();
+  }
+
   /** Whether this node may serve data after its start. */
   public RecoveryStatus recovery() {
     return parts.raft().recovery();

@@ -5,7 +5,9 @@ public enum SnapshotStrain {
   /** Also stands for a member whose version of Lockstep does not report this. */
   NONE(0),
   /** The member writes a snapshot, and its heap is nearly full. */
-  SHORT_OF_MEMORY(1);
+  SHORT_OF_MEMORY(1),
+  /** See {@link Coordinator#isLoading}. */
+  LOADING(2);
 
   final int code;
 
@@ -14,6 +16,9 @@ public enum SnapshotStrain {
   }
 
   static SnapshotStrain of(CoordinatorParts parts) {
+    if (parts.views().get().isUnloaded()) {
+      return LOADING;
+    }
     return parts.raft().isShortOfMemory() ? SHORT_OF_MEMORY : NONE;
   }
 

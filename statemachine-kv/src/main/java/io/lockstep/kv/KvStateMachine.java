@@ -127,10 +127,17 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     // The new state can fill the quota, and requests and the collector need room too.
     long room = heap.bytesMax() / 3 * 2 - state.limits().quotaBytes();
     if (state.usedBytes() > Math.max(room, heap.bytesMax() / 16)) {
-      state = state.unloaded();
-      publish();
+      unload();
     }
     state = KvSnapshot.read(chunks);
+  }
+
+  /** A method of its own, so that no frame on the stack keeps the old state during the load. */
+  private void unload() {
+    KvView whole = new KvView(state);
+    state = state.unloaded();
+    view = whole.unloadedTo(state);
+    onPublish.run();
   }
 
   @Override

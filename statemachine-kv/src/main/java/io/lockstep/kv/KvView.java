@@ -67,15 +67,25 @@ import org.jspecify.annotations.Nullable;
 public final class KvView {
   private final State state;
   private final long latestMillis;
+  private final @Nullable Sizes beforeUnload;
+
+  private record Sizes(KvMetrics metrics, long usedBytes, Tree.Totals tree, int ownNodes) {}
 
   /** Uses the time of the last entry as the latest possible cluster time. */
   KvView(State state) {
-    this(state, state.clusterTimeMillis());
+    this(state, state.clusterTimeMillis(), null);
   }
 
-  private KvView(State state, long latestMillis) {
+  private KvView(State state, long latestMillis, @Nullable Sizes beforeUnload) {
     this.state = state;
     this.latestMillis = latestMillis;
+    this.beforeUnload = beforeUnload;
+  }
+
+  /** A view of {@code unloaded}, which still reports the sizes of this state. */
+  KvView unloadedTo(State unloaded) {
+    return new KvView(
+        unloaded, latestMillis, new Sizes(metrics(), usedBytes(), treeTotals(), ownNodes()));
   }
 
   /**
@@ -86,7 +96,7 @@ public final class KvView {
    *     Long#MAX_VALUE} if none is known; all remaining times are then 0
    */
   public KvView at(long clusterTimeMillis) {
-    return new KvView(state, Math.max(state.clusterTimeMillis(), clusterTimeMillis));
+    return new KvView(state, Math.max(state.clusterTimeMillis(), clusterTimeMillis), beforeUnload);
   }
 
   /** The index of the last applied entry; 0 before the first. */
@@ -152,7 +162,17 @@ public final class KvView {
 
   /** The size of all state, as the quota counts it. */
   public long usedBytes() {
-    return state.usedBytes();
+    return beforeUnload == null ? state.usedBytes() : beforeUnload.usedBytes();
+  }
+
+  /** As {@link Tree#totals}, also if the znodes are {@linkplain #isUnloaded unloaded}. */
+  public Tree.Totals treeTotals() {
+    return beforeUnload == null ? state.tree().totals() : beforeUnload.tree();
+  }
+
+  /** As {@link Tree#ownNodes}, also if the znodes are {@linkplain #isUnloaded unloaded}. */
+  public int ownNodes() {
+    return beforeUnload == null ? state.tree().ownNodes() : beforeUnload.ownNodes();
   }
 
   /** See {@link State#bytesAddedAt}. */
@@ -447,6 +467,9 @@ public final class KvView {
   }
 
   public KvMetrics metrics() {
+    if (beforeUnload != null) {
+      return beforeUnload.metrics();
+    }
     return new KvMetrics(
         state.keys().size(),
         state.leases().size() - state.tree().sessions().size(),

@@ -121,6 +121,8 @@ class KvStateMachineTest {
 
     KvView meanwhile = small.view();
     assertTrue(meanwhile.isUnloaded());
+    assertEquals(1, meanwhile.at(Long.MAX_VALUE).metrics().keys());
+    assertEquals(source.view().usedBytes(), meanwhile.usedBytes());
     assertNotNull(meanwhile.lease(lease, 0));
     assertThrows(UnloadedException.class, () -> meanwhile.get(Bytes.utf8("k")));
     assertThrows(UnloadedException.class, () -> meanwhile.tree().node("/a"));

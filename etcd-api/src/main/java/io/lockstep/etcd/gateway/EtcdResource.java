@@ -9,6 +9,7 @@ import io.lockstep.etcd.EtcdService;
 import io.lockstep.etcd.proto.WatchRequest;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
@@ -120,6 +121,8 @@ public final class EtcdResource {
       reason = "ALARM CORRUPT";
     } else if (!coordinator.recovery().isDone()) {
       reason = coordinator.recovery().reason();
+    } else if (coordinator.isLoading()) {
+      reason = RecoveryProblem.LOADING;
     } else if (!local && coordinator.status().leader() == null) {
       reason = "RAFT NO LEADER";
     }

@@ -54,7 +54,7 @@ final class HealthService {
 
   private void update() {
     ServingStatus now =
-        coordinator.mayServe() && coordinator.recovery().isDone()
+        coordinator.mayServe() && coordinator.recovery().isDone() && !coordinator.isLoading()
             ? ServingStatus.SERVING
             : ServingStatus.NOT_SERVING;
     if (now != status) {

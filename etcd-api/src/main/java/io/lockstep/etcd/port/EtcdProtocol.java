@@ -1,5 +1,7 @@
 package io.lockstep.etcd.port;
 
+import io.lockstep.etcd.EtcdMethod;
+import io.lockstep.etcd.EtcdMethods;
 import io.lockstep.etcd.EtcdService;
 import io.lockstep.etcd.LargeResponseLimit;
 import io.lockstep.etcd.gateway.EtcdResource;
@@ -18,6 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves etcd's API by gRPC and by the JSON gateway, on the port of the HTTP API. */
 public final class EtcdProtocol implements PortProtocol {
+  private static final Set<String> KEYLESS_METHODS =
+      Set.of(
+          "/etcdserverpb.KV/DeleteRange",
+          "/etcdserverpb.Lease/LeaseKeepAlive",
+          "/etcdserverpb.Lease/LeaseRevoke",
+          "/v3lockpb.Lock/Unlock",
+          "/v3electionpb.Election/Resign");
+
   @Override
   public Set<String> monitoringPaths() {
     return Set.of(EtcdResource.HEALTH);
@@ -37,6 +47,12 @@ public final class EtcdProtocol implements PortProtocol {
     return path.equals(EtcdResource.HEALTH)
         || path.equals(EtcdResource.VERSION)
         || GrpcResource.isHealthCheck(path);
+  }
+
+  @Override
+  public boolean needsNoKeys(String path) {
+    EtcdMethod ofGateway = EtcdMethods.atPath(path.substring(path.indexOf('/', 1) + 1));
+    return KEYLESS_METHODS.contains(ofGateway == null ? path : ofGateway.name());
   }
 
   @Override

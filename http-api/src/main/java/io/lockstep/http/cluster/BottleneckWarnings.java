@@ -49,6 +49,11 @@ final class BottleneckWarnings {
   static List<String> ofSnapshot(NodeId member, SnapshotStrain strain, long reportAgeMillis) {
     return switch (reportAgeMillis > REPORT_MILLIS_MAX ? SnapshotStrain.NONE : strain) {
       case NONE -> List.of();
+      case LOADING ->
+          List.of(
+              member.text()
+                  + " is loading a snapshot from the leader. Until it has finished, it serves"
+                  + " only renewals, releases and deletes.");
       case SHORT_OF_MEMORY ->
           List.of(
               "The heap of "

@@ -63,10 +63,10 @@ public final class ClusterResource {
             Need.on(ObjectKind.CLUSTER, Verb.READ),
             () -> {
               KvView view = coordinator.view();
-              if (verbose) {
+              if (verbose && !view.isUnloaded()) {
                 hashThenAnswer(exchange, view);
               } else {
-                answer(exchange, view, null);
+                answer(exchange, view, verbose, null);
               }
             });
   }
@@ -77,7 +77,7 @@ public final class ClusterResource {
         .loop()
         .context()
         .executeBlocking(() -> Long.toHexString(view.stateHash()), false)
-        .onSuccess(hash -> answer(exchange, view, hash))
+        .onSuccess(hash -> answer(exchange, view, true, hash))
         .onFailure(
             failure ->
                 exchange.problem(
@@ -87,7 +87,7 @@ public final class ClusterResource {
                         .withOutcome(RequestOutcome.NOT_APPLIED)));
   }
 
-  private void answer(Exchange exchange, KvView view, @Nullable String stateHash) {
+  private void answer(Exchange exchange, KvView view, boolean verbose, @Nullable String stateHash) {
     RaftStatus status = coordinator.status();
     long commitIndex = status.commitIndexAtLeast(view.appliedIndex());
     JsonWriter json = exchange.json().begin().field("node", coordinator.self().text());
@@ -125,7 +125,7 @@ public final class ClusterResource {
         directory,
         status.membership(),
         view.members(),
-        member -> writeMember(json, member, leader, stateHash != null));
+        member -> writeMember(json, member, leader, verbose));
     writeState(json, view, status.state(), stateHash);
     exchange.answer(200, view.revision(), json.end());
   }
@@ -170,7 +170,10 @@ public final class ClusterResource {
     CertificateWarnings.of(reports, now).forEach(json::value);
     ZoneWarnings.of(status.membership().voters(), zones, leaderZone).forEach(json::value);
     BackupFields.warnings(coordinator.local().view(), now.toEpochMilli()).forEach(json::value);
-    HistoryWarnings.of(coordinator.local().view(), reader).forEach(json::value);
+    KvView view = coordinator.local().view();
+    if (!view.isUnloaded()) {
+      HistoryWarnings.of(view, reader).forEach(json::value);
+    }
     json.endArray();
   }
 
@@ -193,7 +196,7 @@ public final class ClusterResource {
     json.name("state")
         .begin()
         .field("keys", metrics.keys())
-        .field("tree_nodes", view.tree().ownNodes())
+        .field("tree_nodes", view.ownNodes())
         .field("tree_sessions", view.tree().sessions().size())
         .field("leases", metrics.leases())
         .field("locks_held", metrics.locksHeld())
@@ -205,7 +208,8 @@ public final class ClusterResource {
     if (stateHash != null) {
       json.field("state_hash", stateHash);
     }
-    json.field("agreement", agreement.verdict().name().toLowerCase(Locale.ROOT));
+    String verdict = agreement.verdict().name().toLowerCase(Locale.ROOT);
+    json.field("agreement", view.isUnloaded() && agreement.mayServe() ? "loading" : verdict);
     StateDigest digest = agreement.own();
     if (digest != null) {
       json.field("compared_index", digest.index());

@@ -1,6 +1,7 @@
 package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
@@ -81,8 +82,7 @@ public final class HealthResource {
     return List.of(
         new Check("leader", status.leader() != null, leaderDetail(status)),
         confirmed(status, coordinator.local()),
-        new Check(
-            "applied", lag <= LAG_MAX, lag + " entries known to be committed are not applied yet"),
+        applied(lag),
         new Check("state", coordinator.mayServe(), agreementDetail(status.state())),
         disk(coordinator.room()),
         Check.of(
@@ -96,6 +96,13 @@ public final class HealthResource {
             "this node accepts requests",
             "this node is stopping: use another one"),
         new Check("recovered", recovery.isDone(), recovery.reason()));
+  }
+
+  private Check applied(long lag) {
+    return coordinator.isLoading()
+        ? new Check("applied", false, RecoveryProblem.LOADING)
+        : new Check(
+            "applied", lag <= LAG_MAX, lag + " entries known to be committed are not applied yet");
   }
 
   private static Check confirmed(RaftStatus status, LocalState state) {

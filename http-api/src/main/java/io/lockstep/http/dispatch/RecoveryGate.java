@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps requests away from the state until the node has recovered its users and permissions; see
- * {@link RecoveryStatus}. It comes before routing and authentication, so it covers every protocol.
- * Most recoveries are short, so a request waits briefly before it is refused. Owned by one loop.
+ * {@link RecoveryStatus}. It does the same while the node loads a snapshot in place of its keys. It
+ * comes before routing and authentication, so it covers every protocol. Most recoveries are short,
+ * so a request waits briefly before it is refused. Owned by one loop.
  */
 public final class RecoveryGate {
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -27,6 +28,7 @@ public final class RecoveryGate {
   private final HttpLoop loop;
   private final ServerContext parts;
   private final Predicate<String> showsNoData;
+  private final Predicate<Exchange> needsNoKeys;
   private final Function<String, @Nullable ErrorFormat> errorFormats;
 
   /** The limits on connections and streams bound this list. */
@@ -38,21 +40,30 @@ public final class RecoveryGate {
    * Creates the gate of {@code loop}.
    *
    * @param showsNoData accepts the paths that are served during the recovery too
+   * @param needsNoKeys accepts the further requests that are served during a load
    * @param errorFormats returns the error format of a path; null for Lockstep's own format
    */
   public RecoveryGate(
       HttpLoop loop,
       ServerContext parts,
       Predicate<String> showsNoData,
+      Predicate<Exchange> needsNoKeys,
       Function<String, @Nullable ErrorFormat> errorFormats) {
     this.loop = loop;
     this.parts = parts;
     this.showsNoData = showsNoData;
+    this.needsNoKeys = needsNoKeys;
     this.errorFormats = errorFormats;
   }
 
   boolean blocks(Exchange exchange) {
-    return !parts.recovery().isDone() && !showsNoData.test(exchange.target().path());
+    return blocks(exchange, parts.recovery());
+  }
+
+  private boolean blocks(Exchange exchange, RecoveryStatus status) {
+    boolean lacksState =
+        !status.isDone() || (parts.nodeInfo().isLoading() && !needsNoKeys.test(exchange));
+    return lacksState && !showsNoData.test(exchange.target().path());
   }
 
   /**
@@ -81,7 +92,8 @@ public final class RecoveryGate {
     long now = parts.nodeInfo().nanoTime();
     RecoveryStatus status = parts.recovery();
     for (Waiting request : requests) {
-      if (status.isDone() || now - request.untilNanos() >= 0 || request.exchange().isOver()) {
+      Exchange exchange = request.exchange();
+      if (!blocks(exchange, status) || now - request.untilNanos() >= 0 || exchange.isOver()) {
         loop.later(() -> finish(request, status));
       } else {
         add(request);
@@ -94,9 +106,9 @@ public final class RecoveryGate {
     AtomicBoolean delayed = new AtomicBoolean();
     if (!exchange.isOver()) {
       exchange.run(
-          status.isDone()
-              ? () -> delayed.set(request.then().getAsBoolean())
-              : () -> refuse(exchange, status));
+          blocks(exchange, status)
+              ? () -> refuse(exchange, status)
+              : () -> delayed.set(request.then().getAsBoolean()));
     }
     if (!delayed.get()) {
       exchange.channel().resume();
@@ -108,6 +120,12 @@ public final class RecoveryGate {
     if (format != null) {
       exchange.errorsAs(format);
     }
-    exchange.problem(RecoveryProblem.of(status));
+    if (!status.isDone()) {
+      exchange.problem(RecoveryProblem.of(status));
+    } else if (RequestDispatcher.wantsEvents(exchange)) {
+      exchange.cut();
+    } else {
+      exchange.problem(RecoveryProblem.loading());
+    }
   }
 }

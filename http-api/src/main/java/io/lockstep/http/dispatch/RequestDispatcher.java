@@ -206,11 +206,11 @@ public final class RequestDispatcher {
   }
 
   /**
-   * Whether the client wants server-sent events. When this node stops, such a client gets no
-   * response: the EventSource of a browser reconnects after its connection ends, but never after a
-   * response with status 503.
+   * Whether the client wants server-sent events. When this node stops or loads, such a client gets
+   * no response: the EventSource of a browser reconnects after its connection ends, but never after
+   * a response with status 503.
    */
-  private static boolean wantsEvents(Exchange exchange) {
+  static boolean wantsEvents(Exchange exchange) {
     return exchange.headers(HttpHeaders.ACCEPT).stream()
         .anyMatch(HeaderNames.EVENT_STREAM.toString()::equalsIgnoreCase);
   }

@@ -314,12 +314,4 @@ public final class Problems {
         ? problem.with(new Problem.Member.Json("current", jsonNull()))
         : problem.with(new Problem.Member.Json("current", current));
   }
-
-  /** The error for a read of a state that {@code KvView.isUnloaded}. */
-  public static Problem unloaded() {
-    return Problem.of(
-            ProblemCode.OVERLOADED,
-            "this node is loading a snapshot: use another node, or retry later")
-        .retryAfter(jittered());
-  }
 }

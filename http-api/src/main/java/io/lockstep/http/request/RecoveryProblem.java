@@ -3,23 +3,33 @@ package io.lockstep.http.request;
 import io.lockstep.raft.RecoveryStatus;
 
 /**
- * The refusal of a node that has not recovered its users and permissions yet. It has the code of a
- * node that is starting, for which clients try another node.
+ * The refusals of a node that lacks a part of its state for now. Clients of every protocol try
+ * another node for them.
  */
 public final class RecoveryProblem {
   private static final String ADVICE =
       ": retry, use another node, or use admin.sock in its data directory";
 
+  /** Says what a node does while {@code KvView.isUnloaded}. */
+  public static final String LOADING = "this node is loading a snapshot";
+
   private RecoveryProblem() {}
 
+  /** The refusal of a node that has dropped its keys, znodes and history. */
+  public static Problem loading() {
+    return Problem.of(ProblemCode.OVERLOADED, LOADING + ": use another node, or retry later")
+        .retryAfter(Problems.jittered());
+  }
+
+  /** The refusal of a node that has not recovered its users and permissions yet. */
   public static Problem of(RecoveryStatus status) {
     String needsLeader = status == RecoveryStatus.REPLAYING ? "" : Problems.IF_NO_MAJORITY;
     return Problem.of(ProblemCode.NO_LEADER, status.reason() + ADVICE + needsLeader)
         .retryAfter(Problems.jittered());
   }
 
-  /** Whether {@link #of} has created {@code problem}. */
+  /** Whether this class has created {@code problem}. */
   public static boolean matches(Problem problem) {
-    return problem.detail().contains(ADVICE);
+    return problem.detail().contains(ADVICE) || problem.detail().startsWith(LOADING);
   }
 }

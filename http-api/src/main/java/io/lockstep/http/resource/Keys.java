@@ -7,8 +7,8 @@ import io.lockstep.http.request.PageCursor;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.request.Utf8;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
@@ -51,7 +51,7 @@ public final class Keys {
   /** As {@link #compacted(KvView)}, for events whose history begins at {@code oldest}. */
   public static Problem compacted(KvView view, long oldest) {
     if (view.isUnloaded()) {
-      return Problems.unloaded();
+      return RecoveryProblem.loading();
     }
     return Problem.of(
             ProblemCode.COMPACTED, "that revision is no longer kept; the oldest is " + oldest)

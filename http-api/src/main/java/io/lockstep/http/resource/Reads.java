@@ -8,6 +8,7 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.ReadTask;
 import io.lockstep.kv.KvView;
@@ -188,7 +189,7 @@ public final class Reads {
 
   private static void show(Exchange exchange, KvView view, Reading reading) {
     if (view.isUnloaded()) {
-      throw new ProblemException(Problems.unloaded());
+      throw new ProblemException(RecoveryProblem.loading());
     }
     exchange.errorRevision(view.revision());
     reading.read(exchange, view);

@@ -9,8 +9,8 @@ import io.lockstep.http.request.PathParameter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.request.Target;
 import io.lockstep.http.tls.ClientIdentity;
@@ -304,7 +304,7 @@ public final class Exchange {
     } catch (ProblemException e) {
       problem(e.problem());
     } catch (UnloadedException _) {
-      problem(Problems.unloaded());
+      problem(RecoveryProblem.loading());
     } catch (RuntimeException e) {
       record.bug(e);
       response.problem(

@@ -21,6 +21,11 @@ public interface NodeInfo {
     return false;
   }
 
+  /** See {@code Coordinator.isLoading}. */
+  default boolean isLoading() {
+    return false;
+  }
+
   /** The nodes to which one client should move; null if it should stay. */
   default @Nullable String takeMove() {
     return null;

@@ -1,6 +1,7 @@
 package io.lockstep.http.watch;
 
 import io.lockstep.http.request.Problems;
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
@@ -136,7 +137,13 @@ public final class LongPoll implements Watcher {
   @Override
   public void stopping(long hubPosition) {
     if (!ended) {
-      finish(() -> exchange.problem(Problems.of(RequestRefusal.SHUTTING_DOWN)));
+      boolean isLoading = hub.local().view().isUnloaded();
+      finish(
+          () ->
+              exchange.problem(
+                  isLoading
+                      ? RecoveryProblem.loading()
+                      : Problems.of(RequestRefusal.SHUTTING_DOWN)));
     }
   }
 

@@ -280,13 +280,14 @@ public final class WatchHub {
   private void turn() {
     wakePending.set(false);
     runTasks();
-    if (stopping) {
-      // Also ends the watches that were requested before the shutdown began but opened after it.
+    KvView view = coordinator.view();
+    if (stopping || view.isUnloaded()) {
+      // Also ends the watches that were requested before the shutdown or load, but opened after it.
       endWatchers(watcher -> watcher.stopping(position()));
     } else if (!coordinator.mayServe()) {
       endWatchers(Watcher::diverged);
     } else {
-      sendChanges(coordinator.view());
+      sendChanges(view);
     }
   }
 

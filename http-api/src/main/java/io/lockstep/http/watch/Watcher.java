@@ -30,7 +30,7 @@ sealed interface Watcher permits WatchStream, LongPoll, CallbackWatch {
   /** Ends the watcher because this node's state differs from that of the other replicas. */
   void diverged();
 
-  /** Ends the watcher because this node is stopping. */
+  /** Ends the watcher because this node is stopping, or loads a snapshot. */
   void stopping(long hubPosition);
 
   /** Aborts the watcher after an error. The client gets no closing message. */

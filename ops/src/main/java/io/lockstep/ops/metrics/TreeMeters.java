@@ -16,7 +16,7 @@ public final class TreeMeters {
 
   /** Registers the metrics of the replicated tree, which every node has. */
   public static void bind(NodeMetrics metrics, Supplier<KvView> views) {
-    Supplier<Tree.Totals> totals = () -> views.get().tree().totals();
+    Supplier<Tree.Totals> totals = () -> views.get().treeTotals();
     metrics.gauge("lockstep.tree.nodes", "Nodes of ZooKeeper's tree", totals, Tree.Totals::nodes);
     metrics.gauge(
         "lockstep.tree.ephemeral.nodes", "Nodes of sessions", totals, Tree.Totals::ephemerals);

@@ -1,7 +1,9 @@
 package io.lockstep.zookeeper.session;
 
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.command.TreeResult;
+import io.lockstep.kv.map.UnloadedException;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.ReadCallback;
 import io.lockstep.service.RequestRefusal;
@@ -247,6 +249,8 @@ public final class ClientConnection {
       step();
     } catch (BadFrame bad) {
       close("has sent " + bad.getMessage());
+    } catch (UnloadedException _) {
+      close("is disconnected: " + RecoveryProblem.LOADING);
     } catch (RuntimeException bug) {
       close();
       throw bug;

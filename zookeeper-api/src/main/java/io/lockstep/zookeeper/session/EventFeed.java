@@ -115,7 +115,7 @@ final class EventFeed {
     KvView before = passed;
     if (before == null || table.isEmpty() || before.revision() == latest.revision()) {
       settle(latest);
-    } else if (latest.events().after(before.revision()) != null) {
+    } else if (!latest.isUnloaded() && latest.events().after(before.revision()) != null) {
       walk = new EventWalk(table, latest, before.revision(), eventNumber);
     } else {
       settle(latest);

@@ -1,5 +1,6 @@
 package io.lockstep.zookeeper.session;
 
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -273,6 +274,10 @@ final class Pipeline {
 
   /** Passes a state to {@code action} as soon as there is one that is recent enough. */
   private boolean withState(Waiting first, boolean changesWatches, Predicate<KvView> action) {
+    if (shared.coordinator.isLoading()) {
+      connection.close("is disconnected: " + RecoveryProblem.LOADING);
+      return false;
+    }
     if (first.number() > confirmed && !isLocal(first.packet().request())) {
       return confirm();
     }

@@ -1,5 +1,6 @@
 package io.lockstep.zookeeper.session;
 
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Result;
@@ -21,6 +22,9 @@ final class Refusals {
     }
     if (!coordinator.mayServe()) {
       return of(RequestRefusal.DIVERGED);
+    }
+    if (coordinator.isLoading()) {
+      return RecoveryProblem.LOADING;
     }
     int level = coordinator.view().level();
     return level >= Level.FIFTH

@@ -141,6 +141,23 @@ class RefusalsTest {
   }
 
   @Test
+  void nodeThatLoadsASnapshotSendsReadersAndNewClientsElsewhere() {
+    TestClient reader = TestClient.open(loop);
+    TestClient idle = TestClient.open(loop);
+    Runnable endLoad = NODE.beginLoad();
+    try {
+      assertEquals("null", word("isro"));
+      reader.send(read(OpCode.EXISTS, "/", false));
+      reader.awaitClosed();
+      new TestClient(loop).hello(0, 4_000, 0, new byte[16]).awaitClosed();
+      assertTrue(loop.hasLogged("loading a snapshot"));
+    } finally {
+      endLoad.run();
+    }
+    assertEquals(0, idle.call(read(OpCode.EXISTS, "/", false)).error());
+  }
+
+  @Test
   void clusterAtAnEarlierLevelServesNoSession() {
     NodeId id = new NodeId("n1");
     try (HttpTestNode old = HttpTestNode.atFirstLevel(id, List.of(id), new TestNetwork()).start()) {

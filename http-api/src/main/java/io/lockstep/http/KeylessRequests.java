@@ -1,0 +1,35 @@
+package io.lockstep.http;
+
+import io.lockstep.http.server.Exchange;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that a node serves while it loads a snapshot: those about the node itself, and the
+ * renewals, releases and deletes, which the leader answers.
+ */
+final class KeylessRequests {
+  private static final List<String> VERBS = List.of("renew", "release", "resign", "done");
+
+  private KeylessRequests() {}
+
+  static boolean contains(Exchange exchange) {
+    String path = exchange.target().path();
+    if (!path.startsWith("/v1/")) {
+      return false;
+    }
+    return switch (exchange.method()) {
+      case "GET", "HEAD" -> path.equals("/v1/cluster") || path.equals("/v1/diagnostics");
+      case "DELETE" -> !path.startsWith("/v1/cluster/");
+      case "POST" -> path.startsWith("/v1/touch") || hasVerb(path, exchange.target().rawQuery());
+      default -> false;
+    };
+  }
+
+  private static boolean hasVerb(String path, @Nullable String query) {
+    List<String> parameters = List.of(Objects.requireNonNullElse(query, "").split("&"));
+    return VERBS.stream()
+        .anyMatch(verb -> path.endsWith(":" + verb) || parameters.contains("verb=" + verb));
+  }
+}
