@@ -152,6 +152,14 @@ final class RouteTable {
     long progressMillis = loop.options().times().progressMillis();
     hub = new WatchHub(new HttpWatchLoop(loop), progressMillis, coordinator, shared.watches());
     router = new Router(new LeaderRedirect(coordinator, directory)::redirect);
+    Runnable published =
+        () -> {
+          if (coordinator.isLoading()) {
+            loop.loadBegun();
+          }
+        };
+    coordinator.onPublish(published);
+    loop.onClosing(() -> coordinator.removePublishListener(published));
   }
 
   /** Creates the resources of one event loop, and their router. */

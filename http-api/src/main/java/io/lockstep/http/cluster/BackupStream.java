@@ -1,5 +1,6 @@
 package io.lockstep.http.cluster;
 
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.LoopTask;
 import io.lockstep.http.server.ResponseStream;
@@ -12,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one backup. A worker thread encodes the pieces, and waits while the queue of pieces is
@@ -24,34 +26,39 @@ final class BackupStream {
   private static final long OFFER_MILLIS = 100;
 
   private final Exchange exchange;
-  private final AppliedSnapshot capture;
   private final long revision;
   private final BackupOutput output;
   private final ResponseStream out;
   private final BlockingQueue<byte[]> pieces = new ArrayBlockingQueue<>(QUEUED_PIECES_MAX);
-  private volatile boolean disconnected;
+
+  /** Why the worker must stop; null while it goes on. */
+  private volatile @Nullable String stopReason;
+
   private volatile long totalBytes;
   private long sentBytes;
   private boolean encoded;
   private boolean ended;
 
   /** Begins the response. */
-  BackupStream(Exchange exchange, AppliedSnapshot capture, long revision, BackupOutput output) {
+  BackupStream(Exchange exchange, long revision, BackupOutput output) {
     this.exchange = exchange;
-    this.capture = capture;
     this.revision = revision;
     this.output = output;
     this.out = output.begin(this::sendPieces);
   }
 
-  /** Sends the backup. Calls {@code onEncoded} once, when the state is no longer needed. */
-  void start(WorkerExecutor workers, Runnable onEncoded) {
-    exchange.onDisconnect(() -> disconnected = true);
+  /**
+   * Sends the backup. Calls {@code onEncoded} once, when the state is no longer needed. Only the
+   * worker keeps the state, because a client can keep this object for long.
+   */
+  void start(AppliedSnapshot capture, WorkerExecutor workers, Runnable onEncoded) {
+    exchange.onDisconnect(() -> stop("the client has disconnected"));
+    out.keepsState(() -> breakOff(RecoveryProblem.LOADING));
     exchange.audit("backup begun: revision=" + revision);
     workers
         .executeBlocking(
             () -> {
-              encode();
+              encode(capture);
               return this;
             },
             false)
@@ -60,24 +67,44 @@ final class BackupStream {
               onEncoded.run();
               if (done.succeeded()) {
                 encoded = true;
+                out.readsNoState();
                 exchange.run(this::sendPieces);
               } else {
-                fail(done.cause());
+                breakOff(String.valueOf(done.cause().getMessage()));
               }
             });
   }
 
-  /** Runs on the worker. */
-  private void encode() throws IOException {
-    if (output.needsRemainingBytes()) {
-      long[] count = new long[1];
-      encodeTo(part -> count[0] += part.remaining());
-      totalBytes = count[0];
-    }
-    encodeTo(this::offer);
+  private void stop(String reason) {
+    stopReason = reason;
+    pieces.clear();
   }
 
-  private void encodeTo(SnapshotEncoder.Output target) throws IOException {
+  /** Runs on the worker. */
+  private void checkNotStopped() throws IOException {
+    String reason = stopReason;
+    if (reason != null) {
+      throw new IOException(reason);
+    }
+  }
+
+  /** Runs on the worker. */
+  private void encode(AppliedSnapshot capture) throws IOException {
+    if (output.needsRemainingBytes()) {
+      long[] count = new long[1];
+      encodeTo(
+          capture,
+          part -> {
+            checkNotStopped();
+            count[0] += part.remaining();
+          });
+      totalBytes = count[0];
+    }
+    encodeTo(capture, this::offer);
+  }
+
+  private static void encodeTo(AppliedSnapshot capture, SnapshotEncoder.Output target)
+      throws IOException {
     SnapshotEncoder encoder = new SnapshotEncoder(capture.meta(), target);
     capture.state().writeTo(encoder);
     encoder.finish();
@@ -90,9 +117,7 @@ final class BackupStream {
     try {
       boolean queued = false;
       while (!queued) {
-        if (disconnected) {
-          throw new IOException("the client has disconnected");
-        }
+        checkNotStopped();
         queued = pieces.offer(piece, OFFER_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
@@ -126,10 +151,11 @@ final class BackupStream {
     }
   }
 
-  private void fail(Throwable cause) {
-    if (!exchange.isOver()) {
+  private void breakOff(String reason) {
+    stop(reason);
+    if (!ended && !exchange.isOver()) {
       ended = true;
-      exchange.audit("backup broken off: revision=" + revision + " reason=" + cause.getMessage());
+      exchange.audit("backup broken off: revision=" + revision + " reason=" + reason);
       exchange.cut();
     }
   }

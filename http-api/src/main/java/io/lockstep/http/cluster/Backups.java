@@ -130,8 +130,8 @@ public final class Backups {
           snapshot.state() instanceof KvSnapshot,
           "the snapshot is one of the key-value state machine");
       long revision = ((KvSnapshot) snapshot.state()).state().revision();
-      new BackupStream(exchange, labeled(snapshot), revision, outputs.apply(revision))
-          .start(workers, open::decrementAndGet);
+      new BackupStream(exchange, revision, outputs.apply(revision))
+          .start(labeled(snapshot), workers, open::decrementAndGet);
     }
   }
 }

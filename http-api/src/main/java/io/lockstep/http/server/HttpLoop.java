@@ -256,6 +256,16 @@ public final class HttpLoop {
         () -> attempt("disconnecting stalled clients", () -> disconnectStalled(stalled)));
   }
 
+  /** Sweeps the streams at once, so that they free the old state before a load needs the room. */
+  public void loadBegun() {
+    context.runOnContext(
+        _ ->
+            forEachInSteps(
+                List.copyOf(streams).iterator(),
+                stream -> removeIfFinished(streams, stream, ResponseStream::sweep),
+                () -> {}));
+  }
+
   /** Enforces the timeouts of a connection. Collects its stalled queues if memory is short. */
   private void check(Connection connection, List<SendQueue> stalled) {
     if (connections.contains(connection)) {

@@ -23,6 +23,10 @@ public final class ResponseStream {
    */
   private long stateRevision = Long.MAX_VALUE;
 
+  /** Whether the response keeps a state in memory, so that a load must end it. */
+  private boolean keepsState;
+
+  private boolean endedEarly;
   private Runnable beforeEarlyEnd = () -> {};
   private int retainedSlot = RetainedStateLimit.NONE;
   private int status;
@@ -83,7 +87,7 @@ public final class ResponseStream {
     if (!paused && !exchange.isOver()) {
       paused = !exchange.channel().hasRoom(exchange.loop().options().sizes().streamBytesMax());
     }
-    return paused || denied || exchange.isOver();
+    return paused || denied || endedEarly || exchange.isOver();
   }
 
   /** Sends a copy of {@code text}. Returns false if the stream takes no more data. */
@@ -110,7 +114,7 @@ public final class ResponseStream {
   }
 
   private boolean isOpen() {
-    return !exchange.isOver() && exchange.isStillAllowed();
+    return !endedEarly && !exchange.isOver() && exchange.isStillAllowed();
   }
 
   private void send(Buffer buffer) {
@@ -121,18 +125,27 @@ public final class ResponseStream {
   /**
    * Declares that the response is read from the state at {@code revision}, which keeps that state
    * in memory. Once the revision is compacted, only a few slow clients may keep reading (see {@link
-   * RetainedStateLimit}). The streams of other slow clients end early.
+   * RetainedStateLimit}). The streams of other slow clients end early, and all do when the node
+   * loads a snapshot.
    *
    * @param beforeEnd called before an early end; may write the reason to the stream
    */
   public void readsFrom(long revision, Runnable beforeEnd) {
     stateRevision = revision;
+    keepsState(beforeEnd);
+  }
+
+  /** As {@link #readsFrom}, for a response that outlasts a compaction. Only a load ends it. */
+  public void keepsState(Runnable beforeEnd) {
+    keepsState = true;
     beforeEarlyEnd = beforeEnd;
   }
 
   /** Undoes {@link #readsFrom}. */
   public void readsNoState() {
-    readsFrom(Long.MAX_VALUE, () -> {});
+    stateRevision = Long.MAX_VALUE;
+    keepsState = false;
+    beforeEarlyEnd = () -> {};
   }
 
   /** Ends the response. */
@@ -144,7 +157,7 @@ public final class ResponseStream {
   public void end(Runnable ending) {
     if (denied) {
       exchange.onDisconnect(() -> {}); // The writer has finished, so there is nothing to cancel.
-    } else {
+    } else if (!endedEarly) {
       ending.run();
     }
   }
@@ -186,6 +199,11 @@ public final class ResponseStream {
   boolean sweep() {
     resume();
     boolean over = exchange.isOver();
+    if (over) {
+      dropWriter();
+    } else if (keepsState && exchange.serverContext().nodeInfo().isLoading()) {
+      endEarly();
+    }
     RetainedStateLimit limit = exchange.serverContext().retainedStates();
     boolean retainsState = retainedSlot != RetainedStateLimit.NONE;
     if (retainsState && (over || !isStateCompacted())) {
@@ -206,17 +224,19 @@ public final class ResponseStream {
     return stateRevision <= exchange.serverContext().nodeInfo().compactedRevision();
   }
 
-  /**
-   * Ends the response early. Removes every reference to the state, as the client may take long to
-   * read the rest.
-   */
   private void endEarly() {
     Runnable beforeEnd = beforeEarlyEnd;
-    stateRevision = Long.MAX_VALUE;
-    beforeEarlyEnd = () -> {};
-    drained = () -> {};
+    dropWriter();
     exchange.run(beforeEnd);
+    endedEarly = true;
     exchange.cut();
+  }
+
+  /** Removes every reference to the state, as the client may take long to read the rest. */
+  private void dropWriter() {
+    readsNoState();
+    drained = () -> {};
+    deniedFrame = null;
   }
 
   /** Resumes the stream in a separate task, because this is called inside a socket write. */

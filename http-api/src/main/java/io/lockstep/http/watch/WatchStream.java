@@ -104,7 +104,7 @@ public final class WatchStream implements Watcher, ProgressStream {
 
   /** Sends the headers, and begins to send data. */
   void start(KvView view) {
-    out.attach(this::drained, this::disconnected);
+    out.attach(this::drained, this::leaveHub);
     out.begin(format, view.revision());
     lastProgressNanos = out.nanoTime();
     if (state == null && group == null && hub.isCurrent()) {
@@ -254,8 +254,7 @@ public final class WatchStream implements Watcher, ProgressStream {
   @Override
   public void abort() {
     if (phase != Phase.ENDED) {
-      phase = Phase.ENDED;
-      hub.remove(this);
+      leaveHub();
       out.abort();
     }
   }
@@ -269,8 +268,7 @@ public final class WatchStream implements Watcher, ProgressStream {
 
   private void finish(JsonWriter last) {
     out.write(last);
-    phase = Phase.ENDED;
-    hub.remove(this);
+    leaveHub();
     out.end();
   }
 
@@ -284,9 +282,11 @@ public final class WatchStream implements Watcher, ProgressStream {
     }
   }
 
-  private void disconnected() {
+  /** Also drops the state, because the other watches of a group or a slow client keep this one. */
+  private void leaveHub() {
     phase = Phase.ENDED;
     state = null;
+    openFrame = null;
     hub.remove(this);
   }
 }

@@ -103,7 +103,11 @@ final class EventFeed {
 
   private boolean hasWork() {
     KvView latest = views.get();
-    boolean isBehind = passed != null && passed.appliedIndex() < latest.appliedIndex();
+    // An unloaded state has the index of the one that it replaces, which must not stay in memory.
+    boolean isBehind =
+        passed != null
+            && (passed.appliedIndex() < latest.appliedIndex()
+                || passed.isUnloaded() != latest.isUnloaded());
     return walk != null
         || !due.isEmpty()
         || isBehind
