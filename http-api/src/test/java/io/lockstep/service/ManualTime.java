@@ -5,18 +5,18 @@ import io.lockstep.raft.node.NodeClock;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A clock and a loop whose time only a test advances. */
+/** A clock and a loop whose time only a test advances. The clock overflows after a millisecond. */
 final class ManualTime implements Loop, NodeClock {
   private record Task(long atNanos, long number, Runnable action) implements Comparable<Task> {
     @Override
     public int compareTo(Task other) {
-      int byTime = Long.compare(atNanos, other.atNanos);
+      int byTime = Long.signum(atNanos - other.atNanos);
       return byTime != 0 ? byTime : Long.compare(number, other.number);
     }
   }
 
   private final PriorityQueue<Task> tasks = new PriorityQueue<>();
-  private long nowNanos = 1_000_000_000L;
+  private long nowNanos = Long.MAX_VALUE - 999_000;
   private long added;
 
   @Override
@@ -42,9 +42,9 @@ final class ManualTime implements Loop, NodeClock {
   /** Advances the time, and runs the tasks that become due in their order. */
   void advance(long millis) {
     long end = in(millis);
-    while (!tasks.isEmpty() && tasks.peek().atNanos() <= end) {
+    while (!tasks.isEmpty() && tasks.peek().atNanos() - end <= 0) {
       Task next = tasks.remove();
-      nowNanos = Math.max(nowNanos, next.atNanos());
+      nowNanos += Math.max(0, next.atNanos() - nowNanos);
       next.action().run();
     }
     nowNanos = end;

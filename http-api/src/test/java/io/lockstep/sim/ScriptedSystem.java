@@ -29,7 +29,10 @@ public final class ScriptedSystem {
   public final Chance chance;
 
   public ScriptedSystem(long seed, SnapshotOptions snapshots) {
-    RunSettings settings = ScriptedCluster.settings(seed, snapshots);
+    this(ScriptedCluster.settings(seed, snapshots));
+  }
+
+  ScriptedSystem(RunSettings settings) {
     Witness witness = new Witness(new SafetyRules());
     script =
         new ScriptedCluster<>(
@@ -37,7 +40,7 @@ public final class ScriptedSystem {
     cluster = script.cluster();
     simulation = cluster.simulation();
     observed = new SimulatedSystem(cluster, witness);
-    chance = Chance.of(seed, "scripted clients");
+    chance = Chance.of(settings.seed(), "scripted clients");
   }
 
   /** Sends a request once. Like the real clients, it gives up a little later than the node. */

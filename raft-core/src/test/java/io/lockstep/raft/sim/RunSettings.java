@@ -3,6 +3,7 @@ package io.lockstep.raft.sim;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.node.NodeOptions;
+import java.time.Duration;
 import java.util.EnumSet;
 
 /**
@@ -190,12 +191,21 @@ public record RunSettings(
   }
 
   RunSettings withDefaultOptions(SnapshotOptions snapshots) {
+    return with(RaftOptions.LAN.withSnapshots(snapshots));
+  }
+
+  /** Returns these settings with the default limits, and with {@link SlowTiming}. */
+  public RunSettings forPausesOf(Duration pause) {
+    return with(SlowTiming.options(pause).withSnapshots(raftOptions.snapshots()));
+  }
+
+  private RunSettings with(RaftOptions options) {
     return new RunSettings(
         seed,
         nodes,
         plan,
         network,
-        RaftOptions.LAN.withSnapshots(snapshots),
+        options,
         NodeOptions.DEFAULT,
         faultNanos,
         faultGapNanos,

@@ -59,6 +59,12 @@ public final class ScriptedCluster<R> implements AutoCloseable {
     node.start();
   }
 
+  /** Lets time pass while all processes are paused, which costs no events. */
+  public void pauseAll(long nanos) {
+    cluster.nodes().forEach(node -> node.pauseUntil(simulation.now() + nanos));
+    runFor(nanos);
+  }
+
   /** The bytes of snapshots that the nodes have sent to each other. */
   public long snapshotBytes() {
     return cluster.network().snapshotBytes();

@@ -43,6 +43,9 @@ public final class SimNode<R> {
 
   private static final long START_RETRY_NANOS = 20_000_000;
 
+  /** Two of three clocks overflow within this time. */
+  private static final long OVERFLOW_NANOS_MAX = 8_000_000_000L;
+
   private final SimCluster<R> cluster;
   private final Simulation simulation;
   private final RunSettings settings;
@@ -65,7 +68,10 @@ public final class SimNode<R> {
     this.id = id;
     chance = Chance.of(settings.seed(), "node " + index);
     long drift = settings.driftPpmMax();
-    clock = new SimClock(simulation, chance.nextLong() >> 2, chance.between(-drift, drift));
+    long anyZero = chance.nextLong() >> 2;
+    Chance overflow = Chance.of(settings.seed(), "overflow " + index);
+    long zero = overflow.oneIn(3) ? anyZero : Long.MAX_VALUE - overflow.below(OVERFLOW_NANOS_MAX);
+    clock = new SimClock(simulation, zero, chance.between(-drift, drift));
     disk = newDisk();
     directory = SimDirectory.first(cluster.membership().voters(), id);
   }
