@@ -49,3 +49,28 @@ jobs:
           java-version: '25'
           cache: maven
       - run: packaging/try-readme
+
+  # Builds with Java 25, and runs the nodes on the newest JDK.
+  newest-java:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
+          cache: maven
+      - run: mvn -B -DskipTests package
+      - id: newest
+        run: echo "version=$(curl -fsS https://api.adoptium.net/v3/info/available_releases | jq -e .most_recent_feature_release)" >> "$GITHUB_OUTPUT"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ steps.newest.outputs.version }}
+      - run: packaging/try-readme > readme.log
+      - name: Fail for a warning of the JVM or of a library
+        run: |
+          if grep -E 'VM warning|^WARNING' readme.log; then exit 1; fi

@@ -30,14 +30,13 @@ jvm_flags=(
   -XX:+UseG1GC
   # These flags keep GC pauses short with a million keys. The young generation has a fixed size, and
   # survivors are copied only once. Each mixed collection takes only a few old regions. Values of 1
-  # MiB are not humongous objects. Marking starts late, to avoid cycles that free nothing.
+  # MiB are not humongous objects.
   -XX:NewSize=32m
   -XX:MaxNewSize=32m
   -XX:MaxTenuringThreshold=0
   -XX:MaxGCPauseMillis=20
   -XX:G1MixedGCCountTarget=32
   -XX:G1HeapRegionSize=4m
-  -XX:InitiatingHeapOccupancyPercent=75
   # Fewer and cheaper page faults, and smaller objects.
   -XX:+UseTransparentHugePages
   -XX:+UseCompactObjectHeaders
@@ -93,6 +92,12 @@ use_locale() { # use_locale ARGUMENT...
 # Chooses all that the JVM needs, except the heap. Builds the program if it is missing.
 set_up_server() { # set_up_server ARGUMENT...
   find_java "$server_java_min"
+  # Marking starts late, to avoid cycles that free nothing. Java 27 has renamed the option.
+  if ((java_version < 27)); then
+    jvm_flags+=(-XX:InitiatingHeapOccupancyPercent=75)
+  else
+    jvm_flags+=(-XX:G1IHOP=75)
+  fi
   build_unless server_is_built build_programs once
   # A package ships its native libraries unpacked, so it needs no temporary directory that allows
   # loading libraries.

@@ -71,6 +71,18 @@ class LauncherTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"25.0.1,InitiatingHeapOccupancyPercent", "27,G1IHOP", "28-ea,G1IHOP"})
+  void eachJavaGetsItsOwnOptionForTheStartOfMarking(String version, String option)
+      throws Exception {
+    checkout.build();
+    checkout.writeRelease(version);
+    Run node = checkout.launch(Map.of(), "node");
+    assertEquals(
+        List.of("-XX:" + option + "=75"),
+        node.output().lines().filter(line -> line.endsWith("=75")).toList());
+  }
+
+  @ParameterizedTest
   @CsvSource({"512", "much", "-5m", "16m"})
   void heapSizeThatIsNotUnderstoodIsRefused(String heap) throws Exception {
     checkout.build();
