@@ -28,7 +28,7 @@ ENV LOCKSTEP_STOP_TIMEOUT=10s
 ENV LOCKSTEP_URL_FILE=/dev/shm/lockstep-url
 # A node that waits for the others is alive and must not be restarted.
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s \
-  CMD ! grep -qszx 'nod[e]' /proc/[0-9]*/cmdline || curl -fsgk --noproxy '*' "$(cat "$LOCKSTEP_URL_FILE")/livez"
+  CMD ! grep -qsaP '(lockstep|ops[.]Main)\x00node\x00' /proc/[0-9]*/cmdline || curl -fsgk --noproxy '*' "$(cat "$LOCKSTEP_URL_FILE")/livez"
 # The launcher executes the JVM in its place, so that SIGTERM reaches the node.
 ENTRYPOINT ["/opt/lockstep/bin/lockstep"]
 CMD ["help"]

@@ -11,6 +11,7 @@ x-node: &node
   stop_grace_period: 15s
   environment: &environment
     LOCKSTEP_HEAP: 512m
+    LOCKSTEP_STOP_TIMEOUT: 15s # as stop_grace_period
     LOCKSTEP_DATA: /var/lib/lockstep/data
     LOCKSTEP_TLS: /etc/lockstep/tls
     LOCKSTEP_CLIENT: 0.0.0.0:8400

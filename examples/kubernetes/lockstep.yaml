@@ -122,6 +122,7 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['member']"}
             - {name: LOCKSTEP_HEAP, value: 1g}
+            - {name: LOCKSTEP_STOP_TIMEOUT, value: 30s}
           ports:
             - {name: client, containerPort: 8400}
             - {name: peer, containerPort: 8500}
@@ -243,6 +244,7 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['member']"}
             - {name: LOCKSTEP_HEAP, value: 1g}
+            - {name: LOCKSTEP_STOP_TIMEOUT, value: 30s}
           ports:
             - {name: client, containerPort: 8400}
             - {name: peer, containerPort: 8500}
@@ -364,6 +366,7 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['member']"}
             - {name: LOCKSTEP_HEAP, value: 1g}
+            - {name: LOCKSTEP_STOP_TIMEOUT, value: 30s}
           ports:
             - {name: client, containerPort: 8400}
             - {name: peer, containerPort: 8500}

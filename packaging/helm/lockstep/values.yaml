@@ -77,6 +77,9 @@ zookeeper:
 # Opens port 2379 for HTTP and etcd's API, without TLS.
 clientPlain: false
 
+# The time in which a member must stop. It hands its clients over meanwhile.
+terminationGracePeriodSeconds: 30
+
 # More options and variables for `lockstep node`, such as --timing=wan.
 extraArgs: []
 extraEnv: []

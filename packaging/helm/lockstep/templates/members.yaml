@@ -1,5 +1,10 @@
 {{- /* Existing volumes depend on the names, the selector and the claim template. Do not change them. */ -}}
 {{- $name := include "lockstep.name" . }}
+{{- $stopSeconds := .Values.terminationGracePeriodSeconds | default 30 | int }}
+{{- $ownVariables := list }}
+{{- range .Values.extraEnv }}
+{{- $ownVariables = append $ownVariables .name }}
+{{- end }}
 {{- range $index, $id := splitList " " (include "lockstep.ids" .Values.members) }}
 {{- $zone := include "lockstep.zone" (list $ $id) }}
 ---
@@ -23,7 +28,7 @@ spec:
   template:
     metadata: {{- include "lockstep.podMetadata" (list $ (dict "app" $name "member" $id)) | nindent 6 }}
     spec:
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: {{ $stopSeconds }}
       {{- include "lockstep.pod" $ | nindent 6 }}
       affinity:
         {{- with $zone }}
@@ -100,6 +105,9 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['member']"}
             - {name: LOCKSTEP_HEAP, value: {{ $.Values.heap }}}
+            {{- if not (has "LOCKSTEP_STOP_TIMEOUT" $ownVariables) }}
+            - {name: LOCKSTEP_STOP_TIMEOUT, value: {{ $stopSeconds }}s}
+            {{- end }}
             {{- with $.Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

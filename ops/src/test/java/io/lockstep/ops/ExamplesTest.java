@@ -111,6 +111,9 @@ class ExamplesTest {
       CommandLine.ParseResult node = node(environment);
       String id = value(node, "--id");
       assertEquals(service.getKey(), id);
+      assertEquals(
+          service.getValue().get("stop_grace_period").asText(),
+          environment.get("LOCKSTEP_STOP_TIMEOUT"));
       String member = id + "=" + id + ":" + port(value(node, "--peer"));
       assertTrue(List.of(value(node, "--cluster").split(",")).contains(member), member);
       String published = service.getValue().at("/ports/0").asText();

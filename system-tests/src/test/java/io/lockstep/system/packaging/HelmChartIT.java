@@ -149,6 +149,25 @@ class HelmChartIT {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          members=3                                                   | 30 | 30s
+          terminationGracePeriodSeconds=null                          | 30 | 30s
+          terminationGracePeriodSeconds=90                            | 90 | 90s
+          extraEnv[0].name=LOCKSTEP_STOP_TIMEOUT,extraEnv[0].value=9s | 30 | 9s
+          """)
+  void membersKnowTheirTimeToStop(String value, String grace, String timeout) throws Exception {
+    String objects = user.run(TEMPLATE + "--set '" + value + "'");
+    assertEquals(
+        List.of(grace, grace, grace), all("terminationGracePeriodSeconds: (\\d+)", objects));
+    assertEquals(
+        List.of(timeout, timeout, timeout),
+        all("LOCKSTEP_STOP_TIMEOUT,?\\s+value: (\\w+)", objects));
+  }
+
   @Test
   void plainPortsAreOpenOnlyOnRequest() throws Exception {
     assertEquals(List.of(), all("(-plain)", user.run(TEMPLATE + "--set zookeeper.enabled=true")));

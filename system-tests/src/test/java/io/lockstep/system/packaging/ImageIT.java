@@ -134,7 +134,9 @@ class ImageIT {
     String script =
         """
         cd /var/lib/lockstep
-        sh -c "$CHECK"
+        mkfifo work
+        sh -c 'cat work; :' lockstep elect x -- node app.js &
+        sh -c "$CHECK" > work
         start='lockstep node --id n1 --client 0.0.0.0:9000 --peer 127.0.0.1:1500'
         start+=' --cluster n1=127.0.0.1:1500 --data'
         mkdir -m 0 closed
