@@ -140,6 +140,31 @@ class InstallIT {
     assertEquals("/opt/lockstep/lockstep.aot\n", user.run("unshare --mount bash -ec \"$SCRIPT\""));
   }
 
+  /** dpkg gets a root of its own, and the scripts see that root's /opt. */
+  @Test
+  void debianPackageWithoutJavaPreparesOnlyAfterDpkgHasConfiguredAllPackages() throws Exception {
+    Tools.requireRoot();
+    String script =
+        """
+        mkdir -p root/opt root/var/lib/dpkg stubs zz-java/DEBIAN
+        for name in getent install systemctl; do ln -s /bin/true "stubs/$name"; done
+        printf '%s\\n' 'Package: zz-java' 'Version: 1' 'Architecture: all' 'Maintainer: test' \\
+          'Description: test' > zz-java/DEBIAN/control
+        printf '#!/bin/sh\\necho java >> /opt/order\\n' > zz-java/DEBIAN/postinst
+        chmod 755 zz-java/DEBIAN zz-java/DEBIAN/postinst
+        dpkg-deb --build zz-java >&2
+        mount --bind root/opt /opt
+        dpkg=(dpkg --root "$PWD/root" --log /dev/null --force-script-chrootless,depends)
+        PATH=$PWD/stubs:/usr/sbin:/sbin:$PATH
+        "${dpkg[@]}" --unpack "$DIST"/lockstep_*_all.deb zz-java.deb >&2
+        printf '#!/bin/sh\\necho "$1" >> /opt/order\\n' > /opt/lockstep/bin/lockstep
+        "${dpkg[@]}" --configure lockstep zz-java >&2
+        cat /opt/order
+        """;
+    user.set("PATH", "/usr/bin:/bin").set("SCRIPT", script);
+    assertEquals("java\nprepare\n", user.run("unshare --mount bash -ec \"$SCRIPT\""));
+  }
+
   @Test
   void checksumsCoverTheChart() throws Exception {
     String sums = Files.readString(release.dist().resolve("SHA256SUMS"));
