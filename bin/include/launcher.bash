@@ -75,7 +75,20 @@ fi
 set -euo pipefail
 [[ $shell_flags != *x* ]] || set -x # for `bash -x bin/lockstep`
 
+# In systemd's journal, a line begins with its level. A redirected process still inherits the variable.
+report() { # report SYSLOG_LEVEL MESSAGE
+  local prefix=''
+  if [[ ${JOURNAL_STREAM:-} && $JOURNAL_STREAM == "$(stat -L -c %d:%i /proc/self/fd/3 3>&2 2> /dev/null)" ]]; then
+    prefix="<$1>"
+  fi
+  printf '%slockstep: %s\n' "$prefix" "$2" >&2
+}
+
+warn() { # warn MESSAGE
+  report 4 "$1"
+}
+
 fail() { # fail STATUS MESSAGE
-  printf 'lockstep: %s\n' "$2" >&2
+  report 3 "$2"
   exit "$1"
 }

@@ -203,8 +203,7 @@ check_node_heap() {
     [ "$heap_origin" != fitted ] ||
       printf 'lockstep: the heap is %s MiB, to fit into %s MiB of memory. LOCKSTEP_HEAP sets another size\n' "$heap_size" "$memory_size" >&2
   elif [ "$heap_origin" = user ]; then
-    printf 'lockstep: warning: a node with a heap of %s MiB needs %s MiB of memory, but the limit is %s MiB, so the kernel may kill it. Raise the limit, or lower the heap\n' \
-      "$heap_size" "$needed" "$memory_limit" >&2
+    warn "warning: a node with a heap of $heap_size MiB needs $needed MiB of memory, but the limit is $memory_limit MiB, so the kernel may kill it. Raise the limit, or lower the heap"
   else
     fail 2 "the memory limit of this container or service is $memory_limit MiB, but a node needs at least $needed MiB. Raise the limit, or set LOCKSTEP_HEAP=${heap_min}m to start anyway"
   fi

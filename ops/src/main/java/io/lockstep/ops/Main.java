@@ -21,6 +21,7 @@ import io.lockstep.ops.testkit.TemporaryNode;
 import io.lockstep.ops.testkit.TestControl;
 import io.lockstep.ops.up.UpCommand;
 import io.lockstep.settings.Secrets;
+import io.lockstep.systemd.JournalLevel;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.List;
@@ -51,6 +52,8 @@ public final class Main {
           VersionCommand.class,
           HelpCommand.class);
 
+  private static final String LOG_LEVEL = "LOCKSTEP_LOG_LEVEL";
+
   private Main() {}
 
   public static void main(String[] arguments) {
@@ -64,15 +67,22 @@ public final class Main {
     // Only the operating system resolves names. The DNS client of Vert.x would ask public name
     // servers if /etc/resolv.conf lists none.
     System.setProperty("vertx.disableDnsResolver", "true");
+    // Logback would take an empty level for DEBUG.
+    if (!isSet(LOG_LEVEL) && System.getProperty(LOG_LEVEL) == null) {
+      System.setProperty(LOG_LEVEL, "INFO");
+    }
     // Load only the node command: loading all commands would take a tenth of the startup time.
     boolean node = arguments.length > 0 && arguments[0].equals("node");
     CommandLine program =
         node ? Libraries.initializeDuring(() -> program(List.of(NodeCommand.class))) : program();
-    boolean isTemporary =
-        node && arguments.length == 1 && System.getenv(TestControl.VARIABLE) != null;
+    boolean isTemporary = node && arguments.length == 1 && isSet(TestControl.VARIABLE);
     int status = run(program, isTemporary ? TemporaryNode.arguments() : arguments, System.getenv());
     LogQueue.ofProcess().stop();
     System.exit(status);
+  }
+
+  private static boolean isSet(String variable) {
+    return !System.getenv().getOrDefault(variable, "").isBlank();
   }
 
   static CommandLine program() {
@@ -104,11 +114,14 @@ public final class Main {
       CommandLine node = Objects.requireNonNull(program.getSubcommands().get("node"));
       try {
         Defaults defaults = Defaults.of(arguments, environment, node);
-        defaults.unknownVariables().forEach(line -> err.println("lockstep: warning: " + line));
+        defaults
+            .unknownVariables()
+            .forEach(line -> err.println(JournalLevel.ofWarning("lockstep: warning: " + line)));
         node.setDefaultValueProvider(defaults);
         program.setParameterExceptionHandler(new UsageErrors(defaults::withOrigins));
       } catch (IllegalArgumentException wrong) {
-        err.println("lockstep: " + Secrets.hide(String.valueOf(wrong.getMessage())));
+        err.println(
+            JournalLevel.ofError("lockstep: " + Secrets.hide(String.valueOf(wrong.getMessage()))));
         err.flush();
         return ExitCode.USAGE.status();
       }
@@ -121,7 +134,7 @@ public final class Main {
     try {
       return program.execute(unknown ? new String[] {given.getFirst()} : arguments);
     } catch (OutOfMemoryError tooSmall) {
-      err.println("lockstep: " + HeapAdvice.afterOutOfMemory());
+      err.println(JournalLevel.ofError("lockstep: " + HeapAdvice.afterOutOfMemory()));
       err.flush();
       return ExitCode.OUT_OF_MEMORY.status();
     }

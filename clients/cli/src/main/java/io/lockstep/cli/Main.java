@@ -54,7 +54,7 @@ public final class Main {
       failure = CommandException.refused("the command was interrupted");
     }
     if (failure.status() != ExitStatus.BROKEN_PIPE) {
-      new Output(invocation, false).note(String.valueOf(failure.getMessage()));
+      new Output(invocation, false).error(String.valueOf(failure.getMessage()));
     }
     return failure.status();
   }

@@ -11,6 +11,7 @@ import io.lockstep.ops.node.NodeProcess;
 import io.lockstep.ops.node.StartCheck;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.identity.ClusterId;
+import io.lockstep.systemd.JournalLevel;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Objects;
@@ -171,7 +172,9 @@ public final class NodeCommand implements Callable<Integer> {
   public Integer call() throws StartupException, InterruptedException {
     if (!heap.isBlank() && System.getProperty("lockstep.runnableJar") != null) {
       PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
-      err.println("lockstep: warning: the jar ignores --heap: start java with -Xmx" + heap);
+      err.println(
+          JournalLevel.ofWarning(
+              "lockstep: warning: the jar ignores --heap: start java with -Xmx" + heap));
     }
     if (check) {
       PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();

@@ -3,6 +3,7 @@ package io.lockstep.ops.cli;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.settings.Secrets;
 import io.lockstep.settings.Spelling;
+import io.lockstep.systemd.JournalLevel;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ public final class UsageErrors implements IParameterExceptionHandler {
         unknown.isEmpty()
             ? addOrigins.apply(String.valueOf(wrong.getMessage()))
             : unknownWord(command, unknown.getFirst().split("=", 2)[0]);
-    command.getErr().println("lockstep: " + Secrets.hide(message));
+    command.getErr().println(JournalLevel.ofError("lockstep: " + Secrets.hide(message)));
     command.getErr().flush();
     return ExitCode.USAGE.status();
   }

@@ -29,7 +29,7 @@ final class HangupSignal {
       return;
     }
     try {
-      if (System.getenv("INVOCATION_ID") != null) {
+      if (!System.getenv().getOrDefault("INVOCATION_ID", "").isEmpty()) {
         stopIgnoring();
       }
       ProcessSignals.handle("HUP", reload);

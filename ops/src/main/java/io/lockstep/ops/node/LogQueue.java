@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.lockstep.systemd.JournalLevel;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -97,7 +98,7 @@ public final class LogQueue extends AsyncAppender {
             .daemon()
             .start(
                 () -> {
-                  out.println(JournalLayout.ofError(line));
+                  out.println(JournalLevel.ofError(line));
                   out.flush();
                 });
     printing.join(Duration.ofSeconds(1));

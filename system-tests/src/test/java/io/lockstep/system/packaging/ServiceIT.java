@@ -19,6 +19,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node and the command line in the surroundings that systemd gives them. */
 @ExtendWith(LockstepExtension.class)
@@ -80,6 +82,90 @@ class ServiceIT {
     }
   }
 
+  /** Runs the launcher with a standard error that counts as the journal, and returns that text. */
+  private String journalOf(String command) throws Exception {
+    String script =
+        """
+        printf 'zoen=a\\n' > typo.properties
+        printf 'timing=fast\\n' > value.properties
+        touch journal
+        export JOURNAL_STREAM=$(stat -c %%d:%%i journal)
+        node=("$LAUNCHER" node --id n1 --data data --client 127.0.0.1:1 --peer 127.0.0.1:2)
+        node+=(--cluster n1=127.0.0.1:2)
+        %s 2> journal > /dev/null || cat journal
+        """
+            .formatted(command);
+    return newUser().run(script);
+  }
+
+  private NewUser newUser() {
+    return new NewUser(folder)
+        .set("LAUNCHER", Launcher.PATH)
+        .set("JAVA_HOME", System.getProperty("java.home"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "${node[@]}" --check --config typo.properties              | <3> | zoen
+          "${node[@]}" --check --config value.properties             | <3> | fast
+          "${node[@]}" --check --heap much                           | <3> | much
+          LOCKSTEP_ZOEN=a "${node[@]}" --check --timing fast         | <4> | LOCKSTEP_ZOEN
+          "$LAUNCHER" backup run --to . --every never                | <3> | never
+          JOURNAL_STREAM=1:1 "${node[@]}" --check --heap much        | ''  | much
+          JOURNAL_STREAM=1:1 "${node[@]}" --check --timing fast      | ''  | fast
+          """)
+  void messageHasItsLevelOnlyInTheJournal(String command, String level, String cause)
+      throws Exception {
+    String journal = journalOf(command);
+    assertTrue(
+        journal
+            .lines()
+            .anyMatch(line -> line.startsWith(level + "lockstep: ") && line.contains(cause)),
+        journal);
+  }
+
+  @Test
+  void warningOfTheBackupSchedulerHasItsLevel() throws Exception {
+    String endpoint = "127.0.0.1:" + LocalCluster.freePorts(1).getFirst();
+    String script =
+        """
+        touch journal
+        JOURNAL_STREAM=$(stat -c %%d:%%i journal) "$LAUNCHER" backup run --to . --every 1h \\
+          --endpoints %s --timeout 1s 2> journal > /dev/null &
+        until grep warning: journal; do kill -0 $!; sleep 0.1; done
+        kill $!
+        """
+            .formatted(endpoint);
+    String warning = newUser().run(script);
+    assertTrue(warning.startsWith("<4>lockstep: warning: "), warning);
+  }
+
+  @Test
+  void emptyVariablesCountAsUnset() throws Exception {
+    try (LocalCluster cluster = LocalCluster.of(1, folder)) {
+      TestNodeProcess node = cluster.nodes.getFirst();
+      List<String> command =
+          List.of(
+              "LOCKSTEP_TEST_CONTROL=",
+              "LOCKSTEP_LOG_LEVEL=",
+              "LOCKSTEP_ID=" + node.id,
+              "LOCKSTEP_DATA=" + node.data,
+              "LOCKSTEP_CLIENT=127.0.0.1:" + node.clientPort,
+              "LOCKSTEP_PEER=127.0.0.1:" + node.peerPort,
+              "LOCKSTEP_CLUSTER=" + node.cluster(),
+              Launcher.PATH.toString(),
+              "node");
+      try (Program started = new Program(folder, Path.of("/usr/bin/env"), command)) {
+        started.awaitOutput(" is ready");
+        assertTrue(started.output().contains("with the data in " + node.data), started.output());
+        assertFalse(started.output().contains("DEBUG"), started.output());
+      }
+    }
+  }
+
   @Test
   void guardStopsItsCommandInDoubtWithOnlyTheProcessesInProc(LockstepFaults faults)
       throws Exception {
@@ -111,11 +197,6 @@ class ServiceIT {
         truncate -s 2M cache/*.classes; truncate -s "$size" cache/*.classes
         "$LAUNCHER" kv --help
         """;
-    assertTrue(
-        new NewUser(folder)
-            .set("LAUNCHER", Launcher.PATH)
-            .set("JAVA_HOME", System.getProperty("java.home"))
-            .run(script)
-            .contains("Usage"));
+    assertTrue(newUser().run(script).contains("Usage"));
   }
 }

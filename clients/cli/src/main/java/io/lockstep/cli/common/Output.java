@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lockstep.client.Json;
 import io.lockstep.settings.Secrets;
+import io.lockstep.systemd.JournalLevel;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -92,7 +93,7 @@ public final class Output {
 
   /** Writes a message to the standard error. */
   public void note(String message) {
-    toError("lockstep: " + Text.printable(Secrets.hide(message)) + "\n");
+    toError(messageLine(Text.printable(Secrets.hide(message))));
   }
 
   /** Writes the pending output, and then a question to the standard error. */
@@ -103,7 +104,17 @@ public final class Output {
 
   public void warn(String message) {
     String label = paint(Color.YELLOW, "warning:", invocation.errIsTerminal());
-    toError("lockstep: " + label + " " + Text.printable(Secrets.hide(message)) + "\n");
+    toError(
+        JournalLevel.ofWarning(messageLine(label + " " + Text.printable(Secrets.hide(message)))));
+  }
+
+  /** Writes the reason why the command has failed to the standard error. */
+  public void error(String message) {
+    toError(JournalLevel.ofError(messageLine(Text.printable(Secrets.hide(message)))));
+  }
+
+  private static String messageLine(String text) {
+    return "lockstep: " + text + "\n";
   }
 
   /**
