@@ -60,7 +60,19 @@ function removeTestNode(endpoint: string): void {
 export function isSetByTest(): boolean {
   const value = process.env[ENDPOINTS];
   if (testNodes.length === 0 || !value?.trim() || value === kit.variable) return false;
-  return testNodes.includes(value) || !(kit.earlier.has(value) || kit.ended.has(value));
+  // A service may load the shell's cluster from a file, in another spelling.
+  const earlier = [...kit.earlier].flatMap(addresses);
+  const isEarlier = addresses(value).some((address) => earlier.includes(address));
+  return testNodes.includes(value) || !(isEarlier || kit.ended.has(value));
+}
+
+function addresses(endpoints = ""): string[] {
+  return (
+    endpoints
+      .toLowerCase()
+      .replace(/https?:\/\//g, "")
+      .match(/[^\s,/]+/g) ?? []
+  );
 }
 
 /** A client of another cluster still gets the credentials that the kit hides. */

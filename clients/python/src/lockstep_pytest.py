@@ -3,6 +3,7 @@
 pytest loads this module in every run, so it imports the client only inside a fixture.
 """
 
+import os
 from collections.abc import Generator, Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 
@@ -11,6 +12,8 @@ import pytest
 if TYPE_CHECKING:
     from lockstep import Client
     from lockstep.testing import Faults, Node
+
+_SHELL_ENDPOINTS = os.environ.get("LOCKSTEP_ENDPOINTS", "")
 
 # The links live as long as their node, because a service can keep its client between tests.
 _faults_of_nodes: dict["Node", "Faults"] = {}
@@ -46,7 +49,7 @@ class _Run:
     def __init__(self) -> None:
         from lockstep.testing._ambient import Redirection
 
-        self.redirection = Redirection()
+        self.redirection = Redirection(_SHELL_ENDPOINTS)
         self.nodes: dict[object, Node] = {}
         # The living fixtures that have asked for the node, also through another fixture.
         self.users: dict[object, str] = {}

@@ -170,7 +170,7 @@ def test_address_that_a_fixture_has_set_stays_in_each_test_of_the_kit(run):
     run("""
 @pytest.fixture(scope="module")
 def service(lockstep_node):
-    alias = REAL.removeprefix("http://")
+    alias = REAL.replace("127.0.0.1", "localhost")
     os.environ["LOCKSTEP_ENDPOINTS"] = alias
     with lockstep.connect() as own:
         yield alias, own
@@ -181,3 +181,24 @@ def test_service(service, number):
     assert os.environ["LOCKSTEP_ENDPOINTS"] == alias
     assert_reaches(own, REAL)
 """)
+
+
+def test_fixture_that_loads_the_shells_cluster_has_not_chosen_it(run, real):
+    before = real.kv.put("before", "")
+    run("""
+def test_earlier(lockstep_empty):
+    pass
+
+@pytest.fixture(scope="module")
+def service():
+    os.environ["LOCKSTEP_ENDPOINTS"] = REAL.removeprefix("http://")
+    with lockstep.connect() as own:
+        yield own
+
+def test_start(service, lockstep_empty):
+    pass
+
+def test_write(service, lockstep_node):
+    assert_reaches(service, lockstep_node.endpoint)
+""")
+    assert real.kv.put("after", "") == before + 1

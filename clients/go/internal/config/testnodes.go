@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -104,7 +105,7 @@ func (c *Config) PreferTestNode() {
 	defer kit.Unlock()
 	if c.IsAmbient && len(kit.nodes) > 0 {
 		value := os.Getenv(endpointsVariable)
-		if trim(value) == c.Endpoints && value != kit.variable && value != shell[endpointsVariable] {
+		if trim(value) == c.Endpoints && value != kit.variable && !namesClusterOfShell(value) {
 			c.IsAmbient = false
 		} else if len(kit.nodes) == 1 {
 			c.Endpoints, c.IsAmbient, c.Certificates, c.Token, c.TokenFile = kit.nodes[0], false, "", "", ""
@@ -119,6 +120,17 @@ func (c *Config) PreferTestNode() {
 			}
 		}
 	}
+}
+
+// namesClusterOfShell recognizes that cluster in any spelling, because a service may load it from a file.
+func namesClusterOfShell(value string) bool {
+	own := addresses(shell[endpointsVariable])
+	return value == shell[endpointsVariable] ||
+		slices.ContainsFunc(addresses(value), func(address string) bool { return slices.Contains(own, address) })
+}
+
+func addresses(endpoints string) []string {
+	return strings.Fields(strings.NewReplacer("http://", "", "https://", "", "/", "", ",", " ").Replace(strings.ToLower(endpoints)))
 }
 
 // MissesTestNode reports whether a call must fail with [ErrNotTheTestNode].

@@ -1,6 +1,7 @@
 """Keeps a test away from the cluster of the developer's shell."""
 
 import os
+import re
 import weakref
 from contextlib import suppress
 from dataclasses import replace
@@ -21,7 +22,8 @@ kit_endpoints: set[str] = set()
 class Redirection:
     """Points the environment at a test node, and the clients that have already read it."""
 
-    def __init__(self) -> None:
+    def __init__(self, shell_endpoints: str) -> None:
+        self._of_shell = _addresses(shell_endpoints)
         self.is_active = False
         self._endpoints: set[str] = set()
         self._replaced: Variables = {}
@@ -76,7 +78,11 @@ class Redirection:
         """The values that were set since `watch_variables` stay until `forget`."""
         before = self._seen
         self.watch_variables()
-        self._set_by[fixture] = dict(self._seen.items() - before.items())
+        changes = dict(self._seen.items() - before.items())
+        # A service may load the shell's cluster from a file, in another spelling.
+        if self._of_shell & _addresses(changes.get(_ENDPOINTS) or ""):
+            del changes[_ENDPOINTS]
+        self._set_by[fixture] = changes
 
     def forget(self, fixture: object) -> None:
         self._set_by.pop(fixture, None)
@@ -111,6 +117,10 @@ class Redirection:
 def _needs_its_cluster(client: Transport) -> bool:
     """It holds a grant or waits for one. Without any response so far, it is in no queue."""
     return bool(client.cluster.id) and any(type(held) is not Lease for held in client.holdings())
+
+
+def _addresses(endpoints: str) -> set[str]:
+    return set(re.findall(r"[^\s,/]+", re.sub("https?://", "", endpoints.lower())))
 
 
 def _set(name: str, value: str | None) -> None:

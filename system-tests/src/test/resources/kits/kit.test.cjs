@@ -57,9 +57,12 @@ test("a value of the test stays, but a copy of the shell's does not count", asyn
   process.env.LOCKSTEP_ENDPOINTS = REAL;
   await assertReaches(new Lockstep(), node.endpoint);
   process.env.LOCKSTEP_ENDPOINTS = `${REAL}/`;
+  await assertReaches(new Lockstep(), node.endpoint);
+  const alias = REAL.replace("127.0.0.1", "localhost");
+  process.env.LOCKSTEP_ENDPOINTS = alias;
   await assertReaches(new Lockstep({ token: "" }), REAL);
   await node.close();
-  assert.equal(process.env.LOCKSTEP_ENDPOINTS, `${REAL}/`);
+  assert.equal(process.env.LOCKSTEP_ENDPOINTS, alias);
 });
 
 test("a holder and a waiter of the real cluster stay there until they are idle", async (t) => {

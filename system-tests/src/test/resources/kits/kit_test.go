@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -69,8 +70,13 @@ func TestVariableNamesTheNodeUntilTheTestEnds(t *testing.T) {
 func TestValueOfTheTestStays(t *testing.T) {
 	t.Run("after the start", func(t *testing.T) {
 		locksteptest.Start(t)
-		t.Setenv(endpoints, realCluster+"/")
+		t.Setenv(endpoints, strings.Replace(realCluster, "127.0.0.1", "localhost", 1))
 		wantSameCluster(t, connect(t), connect(t, lockstep.WithEndpoints(realCluster)))
+	})
+	t.Run("unless it is the shell's in another spelling", func(t *testing.T) {
+		node := locksteptest.Start(t)
+		t.Setenv(endpoints, realCluster+"/")
+		wantSameCluster(t, connect(t), node.Connect())
 	})
 	t.Run("before the start", func(t *testing.T) {
 		t.Setenv(endpoints, realCluster+"/")

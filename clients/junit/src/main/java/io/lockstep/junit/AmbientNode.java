@@ -21,7 +21,11 @@ final class AmbientNode implements AutoCloseable {
   private static final Deque<AmbientNode> IN_USE = new ConcurrentLinkedDeque<>();
 
   static {
-    Settings.useTestKit(AmbientNode::ofCaller);
+    try {
+      Settings.useTestKit(AmbientNode::ofCaller);
+    } catch (NoSuchMethodError ignored) {
+      // The project has an earlier client, which reads the property.
+    }
   }
 
   private final String test;
@@ -49,7 +53,7 @@ final class AmbientNode implements AutoCloseable {
     update(false);
   }
 
-  private static Settings.@Nullable TestNode ofCaller() {
+  private static @Nullable Supplier<Map<String, String>> ofCaller() {
     if (IN_USE.isEmpty()) {
       return null;
     }

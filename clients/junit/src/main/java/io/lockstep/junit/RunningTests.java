@@ -3,7 +3,6 @@ package io.lockstep.junit;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ForkJoinWorkerThread;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
@@ -19,14 +18,14 @@ public final class RunningTests implements TestExecutionListener {
   private static final String UNKNOWN = "";
 
   private static final Map<String, Run> CLASSES = new ConcurrentHashMap<>();
-  private static final InheritableThreadLocal<@Nullable Run> OF_THREAD =
-      new InheritableThreadLocal<>();
+
+  /** No other thread inherits it: a pool serves all tests, whichever has caused its start. */
+  private static final ThreadLocal<@Nullable Run> OF_THREAD = new ThreadLocal<>();
 
   private final Map<String, Run> runs = new ConcurrentHashMap<>();
 
   /** The execution of a test or of a container. */
   private static final class Run {
-    final Thread thread = Thread.currentThread();
     final @Nullable Run previousOfThread = OF_THREAD.get();
     final String id;
     final @Nullable Run parent;
@@ -67,16 +66,11 @@ public final class RunningTests implements TestExecutionListener {
     return run == null ? UNKNOWN : run.id;
   }
 
-  /** Returns the unique id of the test or class that runs on this thread, or has started it. */
+  /** Returns the unique id of the test or class that runs on this thread. */
   static String ofCaller() {
     Run run = ofConstructor();
     if (run == null) {
       run = OF_THREAD.get();
-      // The workers of a pool serve all tests, whichever has caused their start.
-      Thread thread = Thread.currentThread();
-      if (run != null && thread instanceof ForkJoinWorkerThread && !thread.equals(run.thread)) {
-        return UNKNOWN;
-      }
     }
     while (run != null && run.hasEnded) {
       run = run.parent;
@@ -93,7 +87,7 @@ public final class RunningTests implements TestExecutionListener {
                     .filter(frame -> frame.getMethodName().endsWith("init>"))
                     .map(frame -> CLASSES.get(frame.getClassName()))
                     .filter(Objects::nonNull)
-                    .findFirst())
+                    .reduce((inner, outer) -> outer)) // A superclass may be another test class.
         .orElse(null);
   }
 }

@@ -50,28 +50,26 @@ public record Settings(
    */
   private static final String TEST_NODE = "lockstep.testNode";
 
-  private static volatile @Nullable Supplier<@Nullable TestNode> testKit;
+  private static volatile @Nullable Supplier<@Nullable Supplier<Map<String, String>>> testKit;
 
   private static final List<String> DEFAULT_ENDPOINTS =
       List.of("127.0.0.1:8400", "127.0.0.1:8401", "127.0.0.1:8402");
 
-  /** The node of a test. */
-  public interface TestNode {
-    /** Returns the variables that replace those of the process. */
-    Map<String, String> environment();
-  }
-
-  /** Sets the function that returns the node of the calling thread's test, if that has one. */
-  public static void useTestKit(Supplier<@Nullable TestNode> kit) {
+  /**
+   * Sets the function that finds the node of the calling thread's test, if that has one. The result
+   * supplies the variables that replace those of the process. The types are the JDK's, so that the
+   * kit also loads beside an earlier client.
+   */
+  public static void useTestKit(Supplier<@Nullable Supplier<Map<String, String>>> kit) {
     testKit = kit;
   }
 
-  private static @Nullable TestNode testNode() {
+  private static @Nullable Supplier<Map<String, String>> testNode() {
     String endpoint = System.getProperty(TEST_NODE);
     if (endpoint == null) {
       return null;
     }
-    Supplier<@Nullable TestNode> kit = testKit;
+    Supplier<@Nullable Supplier<Map<String, String>>> kit = testKit;
     if (kit != null) {
       return kit.get();
     }
@@ -277,10 +275,8 @@ public record Settings(
 
     /** Takes the missing settings from the process, or during a test from the test kit. */
     public Settings buildForProcess() {
-      TestNode testNode = endpoints == null ? testNode() : null;
-      return testNode == null
-          ? build(System.getenv(), endpoints == null)
-          : build(testNode.environment());
+      Supplier<Map<String, String>> testNode = endpoints == null ? testNode() : null;
+      return testNode == null ? build(System.getenv(), endpoints == null) : build(testNode.get());
     }
 
     private Settings build(Map<String, String> environment, boolean isAmbient) {

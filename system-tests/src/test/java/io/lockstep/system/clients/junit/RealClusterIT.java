@@ -50,6 +50,8 @@ class RealClusterIT {
   private static final String VARIABLE = "LOCKSTEP_ENDPOINTS";
   private static final String REAL = System.getenv(VARIABLE);
   private static final CountDownLatch KIT_BEGAN = new CountDownLatch(1);
+  private static final CountDownLatch KIT_ENDED = new CountDownLatch(1);
+  private static final CountDownLatch BASE_BEGAN = new CountDownLatch(1);
   private static final CountDownLatch OTHER_ENDED = new CountDownLatch(1);
 
   private static LockstepNode real;
@@ -73,7 +75,7 @@ class RealClusterIT {
 
   @Test
   void parallelClassWithoutTheKitKeepsItsCluster() throws Exception {
-    run(HOME, "5 passed, 0 skipped", "WithTheKit", "WithoutTheKit");
+    run(HOME, "7 passed, 0 skipped", "Base", "WithTheKit", "WithoutTheKit");
   }
 
   @Test
@@ -120,7 +122,7 @@ class RealClusterIT {
                     "junit.jupiter.execution.parallel.enabled", "true",
                     "junit.jupiter.execution.parallel.mode.default", "concurrent",
                     "junit.jupiter.execution.parallel.config.strategy", "fixed",
-                    "junit.jupiter.execution.parallel.config.fixed.parallelism", "8"));
+                    "junit.jupiter.execution.parallel.config.fixed.parallelism", "16"));
     for (String name : arguments[0].split(",", -1)) {
       request.selectors(DiscoverySelectors.selectClass(RealClusterIT.class.getName() + "$" + name));
     }
@@ -171,15 +173,43 @@ class RealClusterIT {
   }
 
   @ExtendWith(LockstepExtension.class)
-  static class WithTheKit {
+  static class WithTheKit extends Base {
     private final Lockstep ofConstructor = Lockstep.connect();
+
+    @BeforeAll
+    static void awaitTheBase() throws InterruptedException {
+      BASE_BEGAN.await();
+    }
+
+    @AfterAll
+    static void releaseTheBase() {
+      KIT_ENDED.countDown();
+    }
 
     @RepeatedTest(2)
     void reachesTheTestNodeFromEachThread(LockstepNode node) throws Exception {
       KIT_BEGAN.countDown();
       assertReaches(ofConstructor, node.endpoint());
       assertReaches(CompletableFuture.supplyAsync(Lockstep::connect).join(), node.endpoint());
+      assertReaches(ofBase, node.endpoint());
       OTHER_ENDED.await();
+      POOL.submit(() -> assertReaches(Lockstep.connect(), node.endpoint())).get();
+    }
+  }
+
+  /** A class with tests of its own, which a class with the kit extends. */
+  static class Base {
+    static final ExecutorService POOL = Executors.newSingleThreadExecutor();
+
+    final Lockstep ofBase = Lockstep.connect();
+
+    @Test
+    void startsAPoolAndOutlastsItsSubclass() throws Exception {
+      if (getClass() == Base.class) {
+        POOL.submit(() -> {}).get();
+        BASE_BEGAN.countDown();
+        KIT_ENDED.await();
+      }
     }
   }
 
@@ -199,12 +229,10 @@ class RealClusterIT {
     }
 
     @RepeatedTest(3)
-    void reachesItsClusterFromEachThread() throws Exception {
+    void reachesItsCluster() {
       assertReaches(EARLY, REAL);
       assertReaches(ofConstructor, REAL);
-      try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
-        executor.submit(() -> assertReaches(Lockstep.connect(), REAL)).get();
-      }
+      assertReaches(Lockstep.connect(), REAL);
     }
   }
 
