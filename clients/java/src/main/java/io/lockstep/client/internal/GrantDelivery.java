@@ -85,6 +85,23 @@ final class GrantDelivery {
         });
   }
 
+  /**
+   * Ends the second acquire after its reader has given up. The original is done, so the program
+   * does not expect that it must cancel anything. The next read starts again.
+   */
+  void abandonRepeat(GrantStage second) {
+    boolean wasPresent =
+        locked(
+            () -> {
+              boolean isPresent = second.equals(repeated);
+              repeated = isPresent ? null : repeated;
+              return isPresent;
+            });
+    if (wasPresent && !second.cancel(true) && !second.isCompletedExceptionally()) {
+      ((HeldGrant) second.join()).abandon();
+    }
+  }
+
   /** Rules a second acquire out, or returns the one that has begun. */
   Optional<GrantStage> endRepeatFor(GrantStage stage) {
     return locked(

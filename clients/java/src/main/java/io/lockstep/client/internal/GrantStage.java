@@ -144,7 +144,13 @@ final class GrantStage extends CompletableFuture<Grant> {
     try {
       return take(super.get());
     } catch (CancellationException e) {
-      return delivery.repeatFor(this).orElseThrow(() -> e).get();
+      GrantStage second = delivery.repeatFor(this).orElseThrow(() -> e);
+      try {
+        return second.get();
+      } catch (InterruptedException gaveUp) {
+        delivery.abandonRepeat(second);
+        throw gaveUp;
+      }
     }
   }
 
@@ -154,7 +160,13 @@ final class GrantStage extends CompletableFuture<Grant> {
     try {
       return take(super.get(timeout, unit));
     } catch (CancellationException e) {
-      return delivery.repeatFor(this).orElseThrow(() -> e).get(timeout, unit);
+      GrantStage second = delivery.repeatFor(this).orElseThrow(() -> e);
+      try {
+        return second.get(timeout, unit);
+      } catch (InterruptedException | TimeoutException gaveUp) {
+        delivery.abandonRepeat(second);
+        throw gaveUp;
+      }
     }
   }
 

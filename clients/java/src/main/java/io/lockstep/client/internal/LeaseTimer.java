@@ -84,6 +84,11 @@ final class LeaseTimer {
     return isNearDeadline() || state() == State.LOST;
   }
 
+  /** Whether it is lost, and the program has not reacted to that by the present exit or close. */
+  boolean isLostWithoutExit() {
+    return state() == State.LOST && !own.warningDependsOnCaller();
+  }
+
   void check() {
     State present = state();
     if (present == State.IN_DOUBT) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The listeners of one lease. The lease calls these methods while it holds its lock. */
 final class Listeners {
@@ -16,6 +17,7 @@ final class Listeners {
   private final Executor forRenewals;
   private CompletableFuture<?> lastWarning = CompletableFuture.completedFuture(null);
   private CompletableFuture<?> lastRenewal = CompletableFuture.completedFuture(null);
+  private volatile @Nullable Thread warningThread;
 
   /** The pools have no limit, so a blocked listener does not delay those of other leases. */
   Listeners(Threads threads) {
@@ -39,8 +41,23 @@ final class Listeners {
   /** Runs listeners for doubt or loss after the earlier ones. */
   void warn(List<Runnable> listeners) {
     for (Runnable listener : listeners) {
-      lastWarning = runAfter(lastWarning, listener, forWarnings);
+      lastWarning = runAfter(lastWarning, () -> runWarning(listener), forWarnings);
     }
+  }
+
+  private void runWarning(Runnable listener) {
+    warningThread = Thread.currentThread();
+    try {
+      listener.run();
+    } finally {
+      warningThread = null;
+    }
+  }
+
+  /** Whether a listener for doubt or loss exits, or is the caller. It needs no lock. */
+  boolean warningDependsOnCaller() {
+    Thread thread = warningThread;
+    return thread != null && CloseWait.dependsOnCaller(thread);
   }
 
   void reportRenewal() {

@@ -32,10 +32,10 @@ final class RunningWork {
     return running.containsKey(timer);
   }
 
-  /** Returns the grants that are lost. */
+  /** Returns the lost grants, except those whose listener relies on an exit to stop the work. */
   Set<LeaseTimer> lost() {
     return running.keySet().stream()
-        .filter(timer -> timer.state() == State.LOST)
+        .filter(LeaseTimer::isLostWithoutExit)
         .collect(Collectors.toSet());
   }
 

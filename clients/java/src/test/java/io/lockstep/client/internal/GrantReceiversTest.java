@@ -12,6 +12,7 @@ import io.lockstep.client.GrantLostException;
 import io.lockstep.client.LockBuilder;
 import io.lockstep.client.internal.ScriptedNode.Reply;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,6 +146,59 @@ class GrantReceiversTest {
     assertTrue(grant.isHeld());
     assertSame(grant, future.join());
     assertFalse(future.cancel(true));
+  }
+
+  @Test
+  void secondAcquireEndsWhenItsReaderGivesUp() {
+    CompletableFuture<Grant> future = releasedAfterItsCopyHasTimedOut();
+    CountDownLatch answer = new CountDownLatch(1);
+    Thread reader = Thread.currentThread();
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    node.script =
+        seen -> {
+          if (seen.line().endsWith(":acquire") && isFirst.getAndSet(false)) {
+            reader.interrupt();
+            answer.await();
+          }
+          return Reply.granted("M");
+        };
+
+    assertThrows(InterruptedException.class, () -> future.get(1, TimeUnit.HOURS));
+    answer.countDown();
+
+    Waits.until(() -> Collections.frequency(node.lines(), RELEASE) == 2);
+    assertTrue(future.join().isHeld());
+  }
+
+  @Test
+  void closeInsideOnLostWaitsForNoOtherWork() {
+    free.countDown();
+    Client patient =
+        new Client(node.settings().clock(now::get).timeout(Duration.ofHours(1)).build(Map.of()));
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    List<CompletableFuture<Boolean>> hung =
+        Stream.of("a", "b")
+            .map(
+                name ->
+                    patient
+                        .lock(name)
+                        .callAsync(Duration.ZERO, grant -> received.add(grant) && end.join()))
+            .toList();
+    Waits.until(() -> received.size() == 2);
+    CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    received
+        .getFirst()
+        .onLost(
+            () -> {
+              patient.close();
+              closed.complete(true);
+            });
+
+    ((HeldGrant) received.getFirst()).timer.lose("by the test.");
+
+    assertTrue(closed.join());
+    assertTrue(hung.stream().noneMatch(CompletableFuture::isDone));
+    end.complete(true);
   }
 
   @Test
