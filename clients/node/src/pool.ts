@@ -1,5 +1,6 @@
-import * as http from "node:http";
-import * as https from "node:https";
+// In an ES module, only the default imports show what a tracer or a mock has replaced later.
+import http from "node:http";
+import https from "node:https";
 import type { Socket } from "node:net";
 import type { Credentials } from "./credentials.js";
 import { describeRoute, nameOf, type Route } from "./routes.js";

@@ -175,12 +175,17 @@ class GoAndNodeIT {
         npm install --offline --no-audit --no-update-notifier ../lockstep-client-*.tgz
         echo 'module.exports = require("lockstep-client").LockstepError;' > required.cjs
         echo 'import { equal } from "node:assert/strict";
+          import http from "node:http";
           import all, { LockstepError } from "lockstep-client";
           import { startNode } from "lockstep-client/testing";
           import required from "./required.cjs";
           equal(LockstepError, required);
           equal(all.LockstepError, required);
-          equal(typeof startNode, "function");' > classes.mjs
+          equal(typeof startNode, "function");
+          const request = http.request;
+          let traced = 0;
+          http.request = (...given) => (traced++, request(...given));
+          new all.Lockstep().kv.get("traced").then(() => equal(traced > 0, true));' > classes.mjs
         bundle() {
           "$TOP/clients/node/node_modules/.bin/esbuild" "$1.mjs" --bundle --platform=node \\
             "--format=$2" "--outfile=../$1.${2/esm/mjs}"
