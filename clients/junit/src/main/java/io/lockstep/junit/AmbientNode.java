@@ -1,6 +1,5 @@
 package io.lockstep.junit;
 
-import io.lockstep.client.internal.Settings;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives the clients of one test class or method a node in place of the environment's cluster. */
 final class AmbientNode implements AutoCloseable {
-  /** A copy of the client that is shaded, or has another class loader, sees only this property. */
+  /** An earlier client, or one with another class loader, sees only this property. */
   private static final String PROPERTY = "lockstep.testNode";
 
   private static final ReentrantLock LOCK = new ReentrantLock();
@@ -21,10 +20,14 @@ final class AmbientNode implements AutoCloseable {
   private static final Deque<AmbientNode> IN_USE = new ConcurrentLinkedDeque<>();
 
   static {
-    try {
-      Settings.useTestKit(AmbientNode::ofCaller);
-    } catch (NoSuchMethodError ignored) {
-      // The project has an earlier client, which reads the property.
+    System.setProperty("lockstep.testNodeFinder", Finder.class.getName());
+  }
+
+  /** The client creates it by its name. */
+  static final class Finder implements Supplier<@Nullable Supplier<Map<String, String>>> {
+    @Override
+    public @Nullable Supplier<Map<String, String>> get() {
+      return ofCaller();
     }
   }
 

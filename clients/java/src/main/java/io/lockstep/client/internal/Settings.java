@@ -44,43 +44,8 @@ public record Settings(
     boolean keepsOrder,
     boolean isAmbient)
     implements ClientSettings {
-  /**
-   * The system property in which the test kit names its node while a test uses it. It is empty if
-   * that node has failed to start.
-   */
-  private static final String TEST_NODE = "lockstep.testNode";
-
-  private static volatile @Nullable Supplier<@Nullable Supplier<Map<String, String>>> testKit;
-
   private static final List<String> DEFAULT_ENDPOINTS =
       List.of("127.0.0.1:8400", "127.0.0.1:8401", "127.0.0.1:8402");
-
-  /**
-   * Sets the function that finds the node of the calling thread's test, if that has one. The result
-   * supplies the variables that replace those of the process. The types are the JDK's, so that the
-   * kit also loads beside an earlier client.
-   */
-  public static void useTestKit(Supplier<@Nullable Supplier<Map<String, String>>> kit) {
-    testKit = kit;
-  }
-
-  private static @Nullable Supplier<Map<String, String>> testNode() {
-    String endpoint = System.getProperty(TEST_NODE);
-    if (endpoint == null) {
-      return null;
-    }
-    Supplier<@Nullable Supplier<Map<String, String>>> kit = testKit;
-    if (kit != null) {
-      return kit.get();
-    }
-    return () -> {
-      if (endpoint.isEmpty()) {
-        throw new IllegalStateException(
-            "The test node has not started. A test with a LockstepNode parameter shows why.");
-      }
-      return Map.of("LOCKSTEP_ENDPOINTS", endpoint);
-    };
-  }
 
   /** Returns a builder without any setting. */
   public static Builder builder() {
@@ -275,7 +240,7 @@ public record Settings(
 
     /** Takes the missing settings from the process, or during a test from the test kit. */
     public Settings buildForProcess() {
-      Supplier<Map<String, String>> testNode = endpoints == null ? testNode() : null;
+      Supplier<Map<String, String>> testNode = endpoints == null ? TestKit.nodeOfCaller() : null;
       return testNode == null ? build(System.getenv(), endpoints == null) : build(testNode.get());
     }
 
@@ -398,7 +363,7 @@ public record Settings(
 
   /** Keeps a test away from the cluster of the developer's shell. */
   void refuseDuringTest(Request request) {
-    if (isAmbient && testNode() != null && !request.servesGrant()) {
+    if (isAmbient && TestKit.nodeOfCaller() != null && !request.servesGrant()) {
       String message =
           "This client took its endpoints from the environment before the test node existed."
               + " Create it inside the test, or give it the endpoint of LockstepFaults.";
