@@ -62,8 +62,11 @@ final class WrongRequests {
       for (String header : HEADERS) {
         // The example names a voter that does not exist, which the node would refuse first.
         String bodyWithoutVoter = operation.id().equals("transferLeadership") ? "" : body;
-        String headers =
-            header.startsWith("Request-Timeout") ? header : header + "\r\n" + SHORT_TIMEOUT;
+        // Only the state machine refuses a used key, so a short timeout could come first.
+        boolean awaitsLog = header.startsWith("Idempotency-Key") && takesKey(operation);
+        boolean hasOwnTimeout = header.startsWith("Request-Timeout");
+        String timeout = awaitsLog ? "Request-Timeout: 30s" : SHORT_TIMEOUT;
+        String headers = hasOwnTimeout ? header : header + "\r\n" + timeout;
         send(operation, contract.description.example(operation), bodyWithoutVoter, headers);
       }
       if (operation.node().at("/requestBody/content").has("application/json")) {
@@ -79,6 +82,11 @@ final class WrongRequests {
           target,
           http.raw(operation.method() + " " + target + head + twoLengths));
     }
+  }
+
+  private boolean takesKey(Operation operation) {
+    return contract.description.parameters(operation).stream()
+        .anyMatch(parameter -> parameter.path("name").asText().equals("Idempotency-Key"));
   }
 
   private void send(Operation operation, String target, String body, String header)
