@@ -104,7 +104,8 @@ public final class UpgradeResource {
             ProblemCode.QUOTA_EXCEEDED,
             ("level %s counts more of the state, which would then exceed the quota by %s %%."
                     + " The state and its history need a quota of %3$s MiB: if each node has twice"
-                    + " that heap, run 'lockstep limits set quota_bytes=%3$sMiB', and upgrade again")
+                    + " that heap, run 'lockstep limits set quota_bytes=%3$sMiB',"
+                    + " and upgrade again")
                 .formatted(level, Math.ceilDiv((used - quota) * 100, quota), mebibytes))
         .with("used", used)
         .with("limit", quota);
