@@ -35,7 +35,9 @@ final class HostMonitor {
         () -> host,
         HostMonitor::diskFreeBytes);
     host.check();
-    vertx.setPeriodic(PERIOD_MILLIS, id -> vertx.executeBlocking(host::check, false));
+    vertx.setPeriodic(
+        PERIOD_MILLIS,
+        id -> PeriodicChecks.unlessClosing(() -> vertx.executeBlocking(host::check, false)));
     return host;
   }
 

@@ -8,7 +8,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,12 +100,23 @@ final class PeriodicChecks {
   }
 
   private void onWorker(String failure, Check check) {
-    context
-        .executeBlocking(
-            () -> {
-              check.run();
-              return true;
-            })
-        .onFailure(cause -> LOG.error(failure, cause));
+    Callable<Boolean> task =
+        () -> {
+          check.run();
+          return true;
+        };
+    unlessClosing(
+        () -> context.executeBlocking(task).onFailure(cause -> LOG.error(failure, cause)));
+  }
+
+  /**
+   * Passes work to a worker. While Vert.x closes, a timer can fire after the workers have ended.
+   */
+  static void unlessClosing(Runnable submit) {
+    try {
+      submit.run();
+    } catch (RejectedExecutionException ignored) {
+      // The node has stopped, so nobody needs the result.
+    }
   }
 }

@@ -1,11 +1,14 @@
 package io.lockstep.ops.node;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.config.TlsFolders;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,11 +16,23 @@ import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PeriodicChecksTest {
+  @Test
+  void checkThatComesAfterTheEndOfTheWorkersIsDropped() {
+    Vertx vertx = Vertx.vertx();
+    Context context = vertx.getOrCreateContext();
+    vertx.close().await();
+    Runnable submit = () -> context.executeBlocking(() -> true, false);
+
+    assertThrows(RejectedExecutionException.class, submit::run);
+    assertDoesNotThrow(() -> PeriodicChecks.unlessClosing(submit));
+  }
+
   @Test
   void reloadLoadsARenewedCertificateWithoutTheTimer(@TempDir Path directory) throws Exception {
     CertificateAuthority ca = CertificateAuthority.create(directory.resolve("ca"), "prod");
