@@ -39,6 +39,7 @@
     <module>parsers</module>
     <module>raft-core</module>
     <module>statemachine-kv</module>
+    <module>service</module>
     <module>http-api</module>
     <module>etcd-api</module>
     <module>zookeeper-api</module>
@@ -204,6 +205,18 @@
       <dependency>
         <groupId>io.lockstep</groupId>
         <artifactId>statemachine-kv</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
+        <artifactId>service</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
+        <artifactId>service</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

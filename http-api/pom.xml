@@ -12,7 +12,7 @@
 
   <artifactId>http-api</artifactId>
   <name>Lockstep http-api</name>
-  <description>HTTP/JSON: routes, watch streams, admission, security.</description>
+  <description>HTTP/JSON: routes, watch streams, security.</description>
 
   <properties>
     <tests.classes>concurrent</tests.classes>
@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.lockstep</groupId>
-      <artifactId>statemachine-kv</artifactId>
+      <artifactId>service</artifactId>
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
@@ -88,6 +88,12 @@
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>statemachine-kv</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>service</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -16,23 +16,8 @@ class HttpArchitectureTest {
   private static final JavaClasses MAIN = Architecture.mainCode();
 
   @Test
-  void serviceDoesNotDependOnHttp() {
+  void noClassProposesEntries() {
     noClasses()
-        .that()
-        .resideInAPackage("io.lockstep.service..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(
-            "io.lockstep.http..", "io.vertx.core.http..", "io.netty..", "com.fasterxml.jackson..")
-        .allowEmptyShould(true)
-        .check(MAIN);
-  }
-
-  @Test
-  void onlyTheLevelGateProposesEntries() {
-    noClasses()
-        .that()
-        .doNotHaveSimpleName("LevelGate")
         .should()
         .accessTargetWhere(target(name("propose")).and(targetOwner(assignableTo(RaftHandle.class))))
         .check(MAIN);

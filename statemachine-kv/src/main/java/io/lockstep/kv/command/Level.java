@@ -26,7 +26,7 @@ package io.lockstep.kv.command;
  * one to {@code NEWEST} first. Make the same change in the tests' {@code Model}; the randomized
  * tests raise its {@code level} too.
  *
- * <p>The leader of a new cluster raises the level to the newest one (http-api's {@code
+ * <p>The leader of a new cluster raises the level to the newest one (the service's {@code
  * Housekeeping}). So a test of a running node must wait until {@code KvView.level()} is the newest;
  * {@code TestMachine.newest()} starts at that level. A cluster with data stays at its level until
  * an operator raises it.

@@ -43,7 +43,7 @@ public enum Release implements Launcher.Version {
 
   /** The jars of which each release has its own. The fourth needs the present {@code parsers}. */
   private static final Pattern MODULE =
-      Pattern.compile("(raft-core|statemachine-kv|http-api|etcd-api|zookeeper-api|ops)-.*");
+      Pattern.compile("(raft-core|statemachine-kv|service|http-api|etcd-api|zookeeper-api|ops)-.*");
 
   /** Options for Chronicle Queue, and for a short run. */
   private static final List<String> JVM_OPTIONS =

@@ -4,22 +4,14 @@ import static io.lockstep.service.CoordinatorFixture.OTHER;
 import static io.lockstep.service.CoordinatorFixture.SELF;
 import static io.lockstep.service.CoordinatorFixture.THIRD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestCertificates;
-import io.lockstep.http.fixture.TestNetwork;
-import io.lockstep.http.fixture.Waiting;
-import io.lockstep.http.server.HttpOptions;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
-import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +20,9 @@ import org.junit.jupiter.api.Test;
 
 /** The encoding of the members' reports, and how a node shows old reports. */
 class MemberReportsTest {
-  /** {@link #report} without a certificate, as the release of level 2 sends it. */
   private static final String COMMIT = "0123456789ab";
 
+  /** {@link #report} without a certificate, as the release of level 2 sends it. */
   private static final String RELEASED =
       "020900000000000000070000000000000000310201141305302e322e30000000004000"
           + "000000000000000000002c00000000713fb300010c434e3d70726f642043412031";
@@ -39,7 +31,7 @@ class MemberReportsTest {
   private static final int HEAD_BYTES = 19;
 
   private static final MemberReport.Certificate CERTIFICATE =
-      MemberReport.Certificate.of(TestCertificates.PROD.node());
+      new MemberReport.Certificate("CN=prod CA 1", List.of(11L), List.of(11L, 12L));
 
   private final CoordinatorFixture node = new CoordinatorFixture();
 
@@ -54,7 +46,7 @@ class MemberReportsTest {
     return report(stalenessMillis, own, "");
   }
 
-  private static MemberReport report(
+  static MemberReport report(
       long stalenessMillis,
       MemberReport.@Nullable Certificate own,
       String commit,
@@ -162,33 +154,5 @@ class MemberReportsTest {
     node.connected = false;
     node.coordinator.onDisconnected(OTHER);
     node.time.advance(2_000);
-  }
-
-  @Test
-  void clusterPageShowsCurrentStalenessAndIssuersAndWarnings() throws IOException {
-    HttpOptions options = HttpOptions.listen("127.0.0.1", 0);
-    try (HttpTestNode n1 =
-        new HttpTestNode(SELF, List.of(SELF, OTHER, THIRD), new TestNetwork(), options).start()) {
-      MemberReports reports = n1.coordinator.reports();
-      reports.arrived(OTHER, report(44, CERTIFICATE, COMMIT));
-      reports.arrived(
-          THIRD, report(44, MemberReport.Certificate.of(new TestCertificates("test").node())));
-      Waiting.until(
-          "the report has an age",
-          () -> n1.client().get("/v1/cluster").json().at("/members/1/report_age_ms").asLong() > 0);
-      JsonNode page = n1.client().get("/v1/cluster").json();
-      JsonNode n2 = page.at("/members/1");
-      assertEquals(44 + n2.get("report_age_ms").asLong(), n2.get("staleness_ms").asLong());
-      assertEquals("CN=prod CA 1", n2.path("certificate_issuer").asText());
-      assertEquals("2030-03-17T17:46:40Z", n2.path("certificate_expires").asText());
-      assertEquals(COMMIT, n2.path("commit").asText());
-      assertFalse(page.at("/members/2").has("commit"), "n3 reports no commit");
-      assertFalse(page.at("/members/0").has("certificate_issuer"), "n1 has no TLS");
-      assertTrue(
-          page.get("warnings")
-              .toString()
-              .contains("n3 is from CN=test CA 1, which is not trusted by n2"),
-          page::toString);
-    }
   }
 }

@@ -1,0 +1,50 @@
+package io.lockstep.service;
+
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import io.lockstep.raft.node.RaftHandle;
+import io.lockstep.style.Architecture;
+import org.junit.jupiter.api.Test;
+
+/** Checks the dependencies of this module's classes. */
+class ServiceArchitectureTest {
+  private static final JavaClasses MAIN = Architecture.mainCode();
+
+  @Test
+  void noClassDependsOnAProtocolMetricsOrTheJournal() {
+    Architecture.never(
+            "io.vertx..",
+            "io.netty..",
+            "com.fasterxml.jackson..",
+            "io.micrometer..",
+            "net.openhft..")
+        .check(MAIN);
+  }
+
+  @Test
+  void onlyTheLevelGateProposesEntries() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("LevelGate")
+        .should()
+        .accessTargetWhere(target(name("propose")).and(targetOwner(assignableTo(RaftHandle.class))))
+        .check(MAIN);
+  }
+
+  @Test
+  void noClassReadsConfigurationCreatesThreadsOrWaitsForAFuture() {
+    Architecture.readsNoConfiguration().check(MAIN);
+    Architecture.makesNoThreads().check(MAIN);
+    Architecture.waitsForNoFuture().check(MAIN);
+  }
+
+  @Test
+  void eachStateHasOneOwner() {
+    Architecture.check(MAIN, Architecture.everywhere());
+  }
+}
