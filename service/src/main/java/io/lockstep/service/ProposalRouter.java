@@ -1,70 +1,11 @@
 package io.lockstep.service;
 
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.command.Command.Add;
-import io.lockstep.kv.command.Command.AddPart;
-import io.lockstep.kv.command.Command.AdvanceFence;
-import io.lockstep.kv.command.Command.AnnounceAddress;
-import io.lockstep.kv.command.Command.ArriveLatch;
-import io.lockstep.kv.command.Command.BreakDeadlock;
-import io.lockstep.kv.command.Command.CancelWait;
-import io.lockstep.kv.command.Command.ChangeAccess;
-import io.lockstep.kv.command.Command.ClaimBackup;
-import io.lockstep.kv.command.Command.ClaimOnce;
-import io.lockstep.kv.command.Command.CloseSession;
-import io.lockstep.kv.command.Command.Compact;
-import io.lockstep.kv.command.Command.ConfirmWaiter;
-import io.lockstep.kv.command.Command.Delete;
-import io.lockstep.kv.command.Command.DeleteGroup;
-import io.lockstep.kv.command.Command.DeletePrefix;
-import io.lockstep.kv.command.Command.DrainWorkers;
-import io.lockstep.kv.command.Command.EditNodes;
-import io.lockstep.kv.command.Command.EtcdCompact;
-import io.lockstep.kv.command.Command.FinishOnce;
-import io.lockstep.kv.command.Command.FirstQuota;
-import io.lockstep.kv.command.Command.ForgetJob;
-import io.lockstep.kv.command.Command.GiveBackShards;
-import io.lockstep.kv.command.Command.ImportNodes;
-import io.lockstep.kv.command.Command.JoinGroup;
-import io.lockstep.kv.command.Command.LeaseGrant;
-import io.lockstep.kv.command.Command.LeaseRevoke;
-import io.lockstep.kv.command.Command.LeaseWorkerId;
 import io.lockstep.kv.command.Command.LockAcquire;
-import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Command.LockRelease;
-import io.lockstep.kv.command.Command.NamedLeaseGrant;
-import io.lockstep.kv.command.Command.OpenSession;
-import io.lockstep.kv.command.Command.Proclaim;
-import io.lockstep.kv.command.Command.PublishKey;
-import io.lockstep.kv.command.Command.Put;
-import io.lockstep.kv.command.Command.RaiseLevel;
-import io.lockstep.kv.command.Command.RaiseRevision;
-import io.lockstep.kv.command.Command.ReleaseAfter;
-import io.lockstep.kv.command.Command.ReleaseShards;
-import io.lockstep.kv.command.Command.RemoveLatch;
-import io.lockstep.kv.command.Command.RemoveOnce;
-import io.lockstep.kv.command.Command.RemovePool;
-import io.lockstep.kv.command.Command.RemoveSession;
-import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
-import io.lockstep.kv.command.Command.RenewWithTtl;
-import io.lockstep.kv.command.Command.ReportBackup;
-import io.lockstep.kv.command.Command.ReserveIds;
-import io.lockstep.kv.command.Command.ResizeGroup;
-import io.lockstep.kv.command.Command.ResumeSession;
-import io.lockstep.kv.command.Command.RetireBackups;
-import io.lockstep.kv.command.Command.Revert;
-import io.lockstep.kv.command.Command.RevertNodes;
-import io.lockstep.kv.command.Command.ServerAlive;
-import io.lockstep.kv.command.Command.ServerGone;
-import io.lockstep.kv.command.Command.SetLeaderZone;
-import io.lockstep.kv.command.Command.SetLimits;
-import io.lockstep.kv.command.Command.SetQuota;
 import io.lockstep.kv.command.Command.TakeIds;
-import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
-import io.lockstep.kv.command.Command.Undo;
-import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
@@ -131,11 +72,10 @@ final class ProposalRouter {
    */
   @Nullable Submission submitAlways(
       Request request, long deadlineNanos, SubmissionCallback callback) {
+    CommandTraits traits = CommandTraits.of(request.command());
     // The leader decodes a forwarded request only if its priority allows a command to inspect.
     RequestPriority priority =
-        EtcdEnqueue.of(request.command()) == null
-            ? CommandTraits.of(request.command()).priority()
-            : RequestPriority.ACQUIRE;
+        EtcdEnqueue.of(request.command()) == null ? traits.priority() : RequestPriority.ACQUIRE;
     Bytes payload = RequestCodec.encode(request);
     if (payload.length() > Entry.PAYLOAD_BYTES_MAX) {
       new SubmissionInParts(parts, this, request.command(), payload, deadlineNanos, callback)
@@ -146,7 +86,7 @@ final class ProposalRouter {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.OVERLOADED));
       return null;
     }
-    Request decoded = inspects(request) ? request : null;
+    Request decoded = specialRoute(request, traits) == null ? null : request;
     Submission submission =
         new Submission(this, payload, priority, decoded, deadlineNanos, callback);
     trySend(submission);
@@ -160,17 +100,20 @@ final class ProposalRouter {
    * waiter.
    */
   static boolean inspects(Request request) {
-    return specialRoute(request) != null;
+    return specialRoute(request, CommandTraits.of(request.command())) != null;
   }
 
   /**
    * The code that proposes a request; null for a request that goes straight to the log. {@link
    * ForwardedProposals} asks only for the priorities that the commands with such code have.
    */
-  private static @Nullable BiConsumer<ProposalRouter, Proposal> specialRoute(Request request) {
-    return switch (request.command()) {
+  private static @Nullable BiConsumer<ProposalRouter, Proposal> specialRoute(
+      Request request, CommandTraits traits) {
+    return switch (traits.inspected()) {
+      case null -> null;
       case Renew renew when mayShareEntry(request, renew) ->
           (router, proposal) -> router.renewals.add(proposal, request, renew);
+      case Renew _ -> null;
       case TakeIds take -> (router, proposal) -> router.ids.allocate(proposal, request, take);
       case LockAcquire acquire -> (router, proposal) -> router.handOvers.acquire(proposal, acquire);
       case LockRelease release -> (router, proposal) -> router.handOvers.release(proposal, release);
@@ -180,21 +123,6 @@ final class ProposalRouter {
             ? null
             : (router, proposal) -> router.handOvers.enqueue(proposal, enqueue);
       }
-      case Put _, Delete _, DeletePrefix _, Add _, Revert _, Undo _ -> null;
-      case LeaseGrant _, NamedLeaseGrant _, Renew _, LeaseRevoke _ -> null;
-      case ReleaseAfter _, RenewWithTtl _ -> null;
-      case ConfirmWaiter _, CancelWait _, LockForce _, Proclaim _, Transfer _ -> null;
-      case ReserveIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ -> null;
-      case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
-      case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _, DeleteGroup _ -> null;
-      case GiveBackShards _, DrainWorkers _ -> null;
-      case BreakDeadlock _, ForgetJob _ -> null;
-      case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
-      case RemoveSession _, RevertNodes _, ImportNodes _, EditNodes _, AddPart _ -> null;
-      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> null;
-      case ClaimBackup _, ReportBackup _, RetireBackups _ -> null;
-      case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> null;
-      case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> null;
     };
   }
 
@@ -255,7 +183,8 @@ final class ProposalRouter {
   /** Proposes a request to this node's own log. */
   void propose(Proposal proposal) {
     Request request = proposal.decoded;
-    BiConsumer<ProposalRouter, Proposal> special = request == null ? null : specialRoute(request);
+    BiConsumer<ProposalRouter, Proposal> special =
+        request == null ? null : specialRoute(request, CommandTraits.of(request.command()));
     if (!Admission.hasRoom(raft, proposal.priority)) {
       if (proposal.begin()) {
         proposal.refused(RequestRefusal.NO_SPACE);

@@ -3,6 +3,7 @@ package io.lockstep.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.ResultCodec;
@@ -54,6 +55,34 @@ class ReleasedBytesTest {
       })
   void resultsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> ResultCodec.encode(ResultCodec.decode(bytes)));
+  }
+
+  /** Each line has a file of released requests, and the row that one of its requests had. */
+  @Test
+  void releasedRequestsKeepTheirTraits() throws IOException {
+    List<String> recorded = lines("traits.txt");
+    Set<String> rows = new TreeSet<>();
+    for (String file : recorded.stream().map(row -> row.split(" ", -1)[0]).distinct().toList()) {
+      for (String line : lines(file)) {
+        Bytes bytes = Bytes.wrap(HexFormat.of().parseHex(line.substring(line.indexOf(' ') + 1)));
+        rows.add(file + " " + rowOf(RequestCodec.decode(bytes).command()));
+      }
+    }
+    assertEquals(String.join("\n", recorded), String.join("\n", rows));
+  }
+
+  private static String rowOf(Command command) {
+    CommandTraits traits = CommandTraits.of(command);
+    return "%s format=%d level=%d %s %s owned=%b %s parts=%b"
+        .formatted(
+            command.getClass().getSimpleName(),
+            traits.format(),
+            traits.level(),
+            traits.effect(),
+            traits.enforcement(),
+            traits.owned() != null,
+            traits.budget().getClass().getSimpleName(),
+            traits.allowsParts());
   }
 
   /**

@@ -6,70 +6,25 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.Command.Add;
-import io.lockstep.kv.command.Command.AddPart;
-import io.lockstep.kv.command.Command.AdvanceFence;
-import io.lockstep.kv.command.Command.AnnounceAddress;
-import io.lockstep.kv.command.Command.ArriveLatch;
-import io.lockstep.kv.command.Command.BreakDeadlock;
-import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
-import io.lockstep.kv.command.Command.ClaimBackup;
-import io.lockstep.kv.command.Command.ClaimOnce;
-import io.lockstep.kv.command.Command.CloseSession;
 import io.lockstep.kv.command.Command.Compact;
-import io.lockstep.kv.command.Command.ConfirmWaiter;
-import io.lockstep.kv.command.Command.Delete;
-import io.lockstep.kv.command.Command.DeleteGroup;
-import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.DrainWorkers;
 import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
-import io.lockstep.kv.command.Command.FinishOnce;
-import io.lockstep.kv.command.Command.FirstQuota;
-import io.lockstep.kv.command.Command.ForgetJob;
-import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.ImportNodes;
-import io.lockstep.kv.command.Command.JoinGroup;
-import io.lockstep.kv.command.Command.LeaseGrant;
-import io.lockstep.kv.command.Command.LeaseRevoke;
-import io.lockstep.kv.command.Command.LeaseWorkerId;
-import io.lockstep.kv.command.Command.LockAcquire;
-import io.lockstep.kv.command.Command.LockForce;
-import io.lockstep.kv.command.Command.LockRelease;
-import io.lockstep.kv.command.Command.NamedLeaseGrant;
-import io.lockstep.kv.command.Command.OpenSession;
-import io.lockstep.kv.command.Command.Proclaim;
-import io.lockstep.kv.command.Command.PublishKey;
-import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.RaiseRevision;
-import io.lockstep.kv.command.Command.ReleaseAfter;
-import io.lockstep.kv.command.Command.ReleaseShards;
-import io.lockstep.kv.command.Command.RemoveLatch;
-import io.lockstep.kv.command.Command.RemoveOnce;
-import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RemoveWorker;
-import io.lockstep.kv.command.Command.Renew;
-import io.lockstep.kv.command.Command.RenewWithTtl;
-import io.lockstep.kv.command.Command.ReportBackup;
-import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.ResizeGroup;
-import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Command.RevertNodes;
-import io.lockstep.kv.command.Command.ServerAlive;
-import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.SetQuota;
-import io.lockstep.kv.command.Command.TakeIds;
-import io.lockstep.kv.command.Command.Transfer;
-import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Command.Undo;
-import io.lockstep.kv.command.Command.WriteTree;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.RestoreBatch;
 import io.lockstep.kv.command.Role;
@@ -95,7 +50,8 @@ public final class AuditChanges {
    * @param withLists whether to include roles and permissions, which can be long
    */
   public static @Nullable Consumer<JsonWriter> of(Command command, boolean withLists) {
-    return switch (command) {
+    return switch (CommandTraits.of(command).audited()) {
+      case null -> null;
       case ChangeAccess access -> json -> writeAccess(json, access.change(), withLists).end();
       case SetLimits set -> json -> writeLimits(json, set);
       case SetQuota(Quota quota) -> json -> writeQuota(json, quota);
@@ -115,18 +71,7 @@ public final class AuditChanges {
       case ImportNodes nodes -> change("import_nodes", "nodes", nodes.batch().nodes().size());
       case RevertNodes(RestoreBatch revert) ->
           change("revert_nodes", "nodes", revert.nodes().size());
-      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _, AddPart _ -> null;
       case EditNodes edit -> change("edit_nodes", "path", edit.path());
-      case ClaimBackup _, ReportBackup _ -> null;
-      case Put _, Delete _, DeletePrefix _, Add _, Txn _ -> null;
-      case LeaseGrant _, NamedLeaseGrant _, Renew _, LeaseRevoke _ -> null;
-      case LockAcquire _, LockRelease _, ReleaseAfter _, RenewWithTtl _ -> null;
-      case CancelWait _, ConfirmWaiter _, LockForce _, Proclaim _, Transfer _ -> null;
-      case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ -> null;
-      case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
-      case JoinGroup _, ReleaseShards _, GiveBackShards _, DeleteGroup _ -> null;
-      case BreakDeadlock _, ForgetJob _ -> null;
-      case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
     };
   }
 

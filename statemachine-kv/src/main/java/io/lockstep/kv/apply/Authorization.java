@@ -3,70 +3,10 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.Command.Add;
-import io.lockstep.kv.command.Command.AddPart;
-import io.lockstep.kv.command.Command.AdvanceFence;
-import io.lockstep.kv.command.Command.AnnounceAddress;
-import io.lockstep.kv.command.Command.ArriveLatch;
-import io.lockstep.kv.command.Command.BreakDeadlock;
-import io.lockstep.kv.command.Command.CancelWait;
-import io.lockstep.kv.command.Command.ChangeAccess;
-import io.lockstep.kv.command.Command.ClaimBackup;
-import io.lockstep.kv.command.Command.ClaimOnce;
-import io.lockstep.kv.command.Command.CloseSession;
-import io.lockstep.kv.command.Command.Compact;
-import io.lockstep.kv.command.Command.ConfirmWaiter;
-import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
-import io.lockstep.kv.command.Command.DeletePrefix;
-import io.lockstep.kv.command.Command.DrainWorkers;
-import io.lockstep.kv.command.Command.EditNodes;
-import io.lockstep.kv.command.Command.EtcdCompact;
-import io.lockstep.kv.command.Command.FinishOnce;
-import io.lockstep.kv.command.Command.FirstQuota;
-import io.lockstep.kv.command.Command.ForgetJob;
-import io.lockstep.kv.command.Command.GiveBackShards;
-import io.lockstep.kv.command.Command.ImportNodes;
-import io.lockstep.kv.command.Command.JoinGroup;
-import io.lockstep.kv.command.Command.LeaseGrant;
-import io.lockstep.kv.command.Command.LeaseRevoke;
-import io.lockstep.kv.command.Command.LeaseWorkerId;
-import io.lockstep.kv.command.Command.LockAcquire;
-import io.lockstep.kv.command.Command.LockForce;
-import io.lockstep.kv.command.Command.LockRelease;
-import io.lockstep.kv.command.Command.NamedLeaseGrant;
-import io.lockstep.kv.command.Command.OpenSession;
-import io.lockstep.kv.command.Command.Proclaim;
-import io.lockstep.kv.command.Command.PublishKey;
-import io.lockstep.kv.command.Command.Put;
-import io.lockstep.kv.command.Command.RaiseLevel;
-import io.lockstep.kv.command.Command.RaiseRevision;
-import io.lockstep.kv.command.Command.ReleaseAfter;
-import io.lockstep.kv.command.Command.ReleaseShards;
-import io.lockstep.kv.command.Command.RemoveLatch;
-import io.lockstep.kv.command.Command.RemoveOnce;
-import io.lockstep.kv.command.Command.RemovePool;
-import io.lockstep.kv.command.Command.RemoveSession;
-import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
-import io.lockstep.kv.command.Command.ReportBackup;
-import io.lockstep.kv.command.Command.ReserveIds;
-import io.lockstep.kv.command.Command.ResizeGroup;
-import io.lockstep.kv.command.Command.ResumeSession;
-import io.lockstep.kv.command.Command.RetireBackups;
-import io.lockstep.kv.command.Command.Revert;
-import io.lockstep.kv.command.Command.RevertNodes;
-import io.lockstep.kv.command.Command.ServerAlive;
-import io.lockstep.kv.command.Command.ServerGone;
-import io.lockstep.kv.command.Command.SetLeaderZone;
-import io.lockstep.kv.command.Command.SetLimits;
-import io.lockstep.kv.command.Command.SetQuota;
-import io.lockstep.kv.command.Command.TakeIds;
-import io.lockstep.kv.command.Command.Transfer;
-import io.lockstep.kv.command.Command.Txn;
-import io.lockstep.kv.command.Command.Undo;
-import io.lockstep.kv.command.Command.WriteTree;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
@@ -140,31 +80,11 @@ public final class Authorization {
     if (rights.isUnlimited()) {
       return null;
     }
-    // For most commands, the permissions do not depend on the owner of an object.
-    return switch (command) {
+    return switch (CommandTraits.of(command).owned()) {
+      case null -> missingNeed(command);
       case Renew renew -> missingToRenew(command, renew.renewals());
       case RenewWithTtl renew -> missingToRenew(command, List.of(renew.renewal()));
       case DeleteGroup(Bytes group) -> mayDeleteOwnGroup(group) ? null : missingNeed(command);
-      case Put _, Delete _, DeletePrefix _, Add _, Txn _, Revert _, Undo _ -> missingNeed(command);
-      case LeaseGrant _, NamedLeaseGrant _, LeaseRevoke _ -> missingNeed(command);
-      case LockAcquire _, LockRelease _, ReleaseAfter _ -> missingNeed(command);
-      case CancelWait _, ConfirmWaiter _, LockForce _, Proclaim _, Transfer _ ->
-          missingNeed(command);
-      case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ ->
-          missingNeed(command);
-      case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ ->
-          missingNeed(command);
-      case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _ -> missingNeed(command);
-      case GiveBackShards _, DrainWorkers _ -> missingNeed(command);
-      case BreakDeadlock _, ForgetJob _ -> missingNeed(command);
-      case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ ->
-          missingNeed(command);
-      case RemoveSession _, RevertNodes _, ImportNodes _, EditNodes _, AddPart _ ->
-          missingNeed(command);
-      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> missingNeed(command);
-      case ClaimBackup _, ReportBackup _, RetireBackups _ -> missingNeed(command);
-      case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> missingNeed(command);
-      case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> missingNeed(command);
     };
   }
 

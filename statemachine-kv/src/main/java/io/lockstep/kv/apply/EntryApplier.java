@@ -119,19 +119,20 @@ public final class EntryApplier {
     if (completed != null && ofEntry.command() instanceof AddPart last) {
       RequestParts.remove(draft, last);
     }
-    Supplier<Result> refusal = RequestBudget.refusalOf(draft, request);
+    CommandTraits traits = CommandTraits.of(request.command());
+    Supplier<Result> refusal = RequestBudget.refusalOf(draft, request, traits.budget());
     return refusal == null
-        ? applyRequest(draft, request)
-        : applyWithinBudget(draft, request, refusal);
+        ? applyRequest(draft, request, traits)
+        : applyWithinBudget(draft, request, traits, refusal);
   }
 
   /** Applies a request, and undoes it if it takes too much work. */
   private static AppliedResult applyWithinBudget(
-      Draft draft, Request request, Supplier<Result> refusal) {
+      Draft draft, Request request, CommandTraits traits, Supplier<Result> refusal) {
     State before = draft.state();
     draft.meter.limit(draft.rules.requestUnitsMax());
     try {
-      return applyRequest(draft, request);
+      return applyRequest(draft, request, traits);
     } catch (WorkMeter.BudgetExceeded e) {
       draft.rollBack(before);
     } finally {
@@ -141,9 +142,8 @@ public final class EntryApplier {
     return IdempotentRequests.applyOnce(draft, request, refusal);
   }
 
-  private static AppliedResult applyRequest(Draft draft, Request request) {
+  private static AppliedResult applyRequest(Draft draft, Request request, CommandTraits traits) {
     RequestKey key = request.key();
-    CommandTraits traits = CommandTraits.of(request.command());
     Need missing = missingPermission(draft, request, traits);
     if (missing != null) {
       return IdempotentRequests.forbidden(draft, key, missing);

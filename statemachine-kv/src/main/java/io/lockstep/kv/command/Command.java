@@ -94,7 +94,7 @@ public sealed interface Command {
    * Returns the keys that start with {@code prefix} to their values at {@code toRevision}, in one
    * new revision. Fails if one of these keys differs from its record at {@code previewRevision}.
    */
-  record Revert(Bytes prefix, long toRevision, long previewRevision) implements Command {
+  record Revert(Bytes prefix, long toRevision, long previewRevision) implements Command, Audited {
     /** The maximum size of the earlier values of the keys that were written. Part of the format. */
     public static final int BYTES_MAX = 16 << 20;
   }
@@ -107,7 +107,7 @@ public sealed interface Command {
    *     since. Otherwise the position of an event in the revision: the command is one step, which
    *     covers as many events as the limits allow, and skips the keys that have changed since
    */
-  record Undo(long revision, int from) implements Command {
+  record Undo(long revision, int from) implements Command, Audited {
     /** The value of {@code from} for all keys or none. */
     public static final int WHOLE = -1;
 
@@ -122,7 +122,8 @@ public sealed interface Command {
   }
 
   /** Executes one branch of a transaction: all of it at one revision, or nothing. */
-  record Txn(Transaction transaction, List<LockGuard> guards) implements Command, Guarded {
+  record Txn(Transaction transaction, List<LockGuard> guards)
+      implements Command, Guarded, Inspected {
     public Txn {
       guards = List.copyOf(guards);
     }
@@ -155,7 +156,8 @@ public sealed interface Command {
    * Renews leases: each deadline becomes the entry's cluster time plus the lease's TTL. Returns one
    * result for each renewal, in order. If a guard does not hold, no lease is renewed.
    */
-  record Renew(List<Renewal> renewals, List<LockGuard> guards) implements Command, Guarded {
+  record Renew(List<Renewal> renewals, List<LockGuard> guards)
+      implements Command, Guarded, Inspected, OwnerDependent {
     public Renew {
       renewals = List.copyOf(renewals);
       guards = List.copyOf(guards);
@@ -195,7 +197,7 @@ public sealed interface Command {
       long nonce,
       boolean confirmable,
       Intent intent)
-      implements Command {
+      implements Command, Inspected {
     public LockAcquire {
       names = List.copyOf(names);
     }
@@ -261,7 +263,7 @@ public sealed interface Command {
   }
 
   /** Releases a lock, permits of a semaphore, or the leadership of an election. Idempotent. */
-  record LockRelease(LockName name, GrantReference grant) implements Command {
+  record LockRelease(LockName name, GrantReference grant) implements Command, Inspected {
     /** Releases a lock. */
     public LockRelease(Bytes name, GrantReference grant) {
       this(LockName.lock(name), grant);
@@ -278,7 +280,8 @@ public sealed interface Command {
    * Gives the lease of a grant a new TTL, and renews it. The lease must have been created for the
    * grant. The result is that of a {@link Renew} with {@link #renewal}.
    */
-  record RenewWithTtl(LockName name, GrantReference grant, long ttlMillis) implements Command {
+  record RenewWithTtl(LockName name, GrantReference grant, long ttlMillis)
+      implements Command, OwnerDependent {
     /** The same renewal without the new TTL. */
     public Renewal renewal() {
       return new Renewal.OfGrant(name, grant);
@@ -364,7 +367,7 @@ public sealed interface Command {
    *
    * @param zone a name from {@link Zones#parse}; empty for no preference
    */
-  record SetLeaderZone(String zone) implements Command {}
+  record SetLeaderZone(String zone) implements Command, Audited {}
 
   /** Commands for sequences, fences and worker ids. */
   sealed interface OfIds extends Command {}
@@ -391,7 +394,7 @@ public sealed interface Command {
    *     stamps
    */
   record TakeIds(Bytes name, long count, boolean stamped, long since, long first, long stampFirst)
-      implements OfIds {
+      implements OfIds, Inspected {
     /** Creates a command that takes new ids, as a client sends it. */
     public TakeIds(Bytes name, long count, boolean stamped) {
       this(name, count, stamped, 0, 0, 0);
@@ -466,7 +469,7 @@ public sealed interface Command {
   record ReportBackup(String schedule, long token, BackupReport report) implements OfBackups {}
 
   /** Forgets a schedule. The next claim creates it again. */
-  record RetireBackups(String schedule) implements OfBackups {}
+  record RetireBackups(String schedule) implements OfBackups, Audited {}
 
   /** Commands for ZooKeeper's tree. Those of a session can get {@link Failure.SessionRefused}. */
   sealed interface OfTree extends Command {}
@@ -531,13 +534,13 @@ public sealed interface Command {
   }
 
   /** Refuses the session's renewals, resumes and writes from now on. Its deadline stays. */
-  record RemoveSession(long session) implements OfTree {}
+  record RemoveSession(long session) implements OfTree, Audited {}
 
   /** Restores nodes in one revision. The result is {@link Result.Reverted}. */
-  record RevertNodes(RestoreBatch batch) implements OfTree {}
+  record RevertNodes(RestoreBatch batch) implements OfTree, Audited {}
 
   /** Inserts nodes of another ZooKeeper. The result is {@link TreeResult.Imported}. */
-  record ImportNodes(ImportBatch batch) implements OfTree {}
+  record ImportNodes(ImportBatch batch) implements OfTree, Audited {}
 
   /**
    * Changes nodes without a session, in one revision. It changes no ephemeral node, because the
@@ -550,7 +553,7 @@ public sealed interface Command {
    */
   record EditNodes(
       String path, String address, List<Identity> identities, long seenRevision, TreeWrite write)
-      implements OfTree {
+      implements OfTree, Audited {
     public EditNodes {
       identities = List.copyOf(identities);
     }
@@ -595,13 +598,13 @@ public sealed interface Command {
   }
 
   /** Changes the number of shards. The owners of surplus shards are asked to release them. */
-  record ResizeGroup(Bytes group, int count) implements OfShards {}
+  record ResizeGroup(Bytes group, int count) implements OfShards, Audited {}
 
   /**
    * Asks a worker to release all its shards, and stops extending its lease. If the worker is away,
    * this ends its grace time.
    */
-  record RemoveWorker(Bytes group, String worker) implements OfShards {}
+  record RemoveWorker(Bytes group, String worker) implements OfShards, Audited {}
 
   /**
    * Reports shards whose tasks keep failing. Skips those that the lease does not hold under the
@@ -614,17 +617,18 @@ public sealed interface Command {
   }
 
   /** Lets workers hand their shards over, or with {@code cancel} take their shares again. */
-  record DrainWorkers(Bytes group, List<String> workers, boolean cancel) implements OfShards {
+  record DrainWorkers(Bytes group, List<String> workers, boolean cancel)
+      implements OfShards, Audited {
     public DrainWorkers {
       workers = List.copyOf(workers);
     }
   }
 
   /** Deletes a group. Refused while one of its workers has a lease. */
-  record DeleteGroup(Bytes group) implements OfShards {}
+  record DeleteGroup(Bytes group) implements OfShards, OwnerDependent {}
 
   /** Removes the history up to {@code revision}, except the revisions that the limits keep. */
-  record Compact(long revision, long grantsRevision) implements Command {
+  record Compact(long revision, long grantsRevision) implements Command, Audited {
     /** With a {@code grantsRevision} of 0, the revisions of grants stay as long as the others. */
     public Compact(long revision) {
       this(revision, 0);
@@ -636,14 +640,14 @@ public sealed interface Command {
    * unless the quota is nearly full. Refused if the revision does not exist yet, or is not above
    * that of an earlier such command.
    */
-  record EtcdCompact(long revision) implements Command {}
+  record EtcdCompact(long revision) implements Command, Audited {}
 
   /**
    * Changes some of the limits. Changes nothing if the new limits would contradict each other. A
    * limit may be lowered below current usage: the existing state stays, and only additions are
    * refused.
    */
-  record SetLimits(SortedMap<Limit, Long> changes) implements Command {
+  record SetLimits(SortedMap<Limit, Long> changes) implements Command, Audited {
     public SetLimits {
       changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
     }
@@ -664,23 +668,23 @@ public sealed interface Command {
    *
    * @param ifVersion the version that the client has read; 0 to skip the check
    */
-  record ChangeAccess(long ifVersion, AccessChange change) implements Command {}
+  record ChangeAccess(long ifVersion, AccessChange change) implements Command, Audited {}
 
   /**
    * Raises the cluster's revision to {@code revision} and compacts all earlier revisions. Changes
    * nothing if the cluster has reached that revision.
    */
-  record RaiseRevision(long revision) implements Command {
+  record RaiseRevision(long revision) implements Command, Audited {
     /** Leaves half of the revisions that JSON numbers represent exactly. Part of the format. */
     public static final long MAX = 1L << 52;
   }
 
   /** Replaces the quota of a prefix or a user. A quota without limits removes it. */
-  record SetQuota(Quota quota) implements Command {}
+  record SetQuota(Quota quota) implements Command, Audited {}
 
   /** Sets the quota of a new cluster. A cluster that has a quota keeps it. */
   record FirstQuota(long bytes) implements Command {}
 
   /** Raises the {@link Level} whose rules apply to all later entries. Never lowers it. */
-  record RaiseLevel(int level) implements Command {}
+  record RaiseLevel(int level) implements Command, Audited {}
 }

@@ -1,5 +1,7 @@
 package io.lockstep.kv.command;
 
+import static io.lockstep.kv.command.Budget.EXEMPT;
+import static io.lockstep.kv.command.Budget.REFUSED;
 import static io.lockstep.kv.command.CommandTraits.Effect.ADMINISTERS;
 import static io.lockstep.kv.command.CommandTraits.Effect.DELETES;
 import static io.lockstep.kv.command.CommandTraits.Effect.GROWS;
@@ -42,6 +44,7 @@ import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.ForgetJob;
 import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
@@ -85,16 +88,21 @@ import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Command.Undo;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.LeaseBinding.OwnTtl;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One row of the table of commands, which is {@link #of}. Members must agree on each column except
- * the priority, so these must not change for a released command.
+ * {@code priority}, {@code inspected} and {@code audited}, so a release freezes the others.
  *
  * @param format the oldest request format that can encode the command
  * @param level the lowest {@link Level} at which the command may be proposed
  * @param priority decides when a node refuses the command under load or with a full disk
  * @param effect decides whether quotas and the limits on stored answers can refuse the command
  * @param enforcement decides in which modes a client needs the permissions of the command
+ * @param owned the command if its permissions depend on an owner; otherwise {@link #NO_OWNER}
+ * @param budget decides whether too much work refuses the command
+ * @param inspected the command if the leader inspects it; otherwise {@link #DIRECT}
+ * @param audited the command if its audit line describes the change; otherwise {@link #PLAIN}
  * @param allowsParts whether a command that exceeds an entry goes through the log in parts
  */
 public record CommandTraits(
@@ -103,7 +111,15 @@ public record CommandTraits(
     RequestPriority priority,
     Effect effect,
     Enforcement enforcement,
+    @Nullable OwnerDependent owned,
+    Budget budget,
+    @Nullable Inspected inspected,
+    @Nullable Audited audited,
     boolean allowsParts) {
+
+  private static final @Nullable OwnerDependent NO_OWNER = null;
+  private static final @Nullable Inspected DIRECT = null;
+  private static final @Nullable Audited PLAIN = null;
 
   /** The effect of a command on the state. {@link QuotaExemption} follows from it. */
   public enum Effect {
@@ -146,121 +162,172 @@ public record CommandTraits(
   /** The table. The first matching row applies, so variants precede their command. */
   private static CommandTraits table(Command command) {
     return switch (command) {
-      case Put c when c.lease() instanceof OwnTtl -> row(2, FIRST, WRITE, GROWS, BY_MODE);
-      case Put _ -> row(1, FIRST, WRITE, GROWS, BY_MODE);
-      case Delete _, DeletePrefix _ -> row(1, FIRST, REMOVE, DELETES, BY_MODE);
-      case Add c when !c.bounds().isNone() -> row(13, THIRD, WRITE, GROWS, BY_MODE);
-      case Add _ -> row(2, FIRST, WRITE, GROWS, BY_MODE);
-      case Revert _ -> row(13, THIRD, WRITE, GROWS, BY_MODE);
-      case Undo c when c.isStep() -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
-      case Undo _ -> row(14, FOURTH, WRITE, GROWS, BY_MODE);
-      case Txn c -> ofTransaction(c).atLeast(GuardCodec.levelOf(c.transaction()));
-      case LeaseGrant c when !c.labels().isEmpty() -> row(2, FIRST, ACQUIRE, GROWS, BY_MODE);
-      case LeaseGrant _ -> row(1, FIRST, ACQUIRE, GROWS, BY_MODE);
-      case NamedLeaseGrant _ -> row(3, FIRST, ACQUIRE, GROWS, BY_MODE);
-      case Renew c when renewsSession(c) -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
-      case Renew c when !c.guards().isEmpty() -> row(9, FIRST, RENEW, RENEWS, BY_MODE);
-      case Renew c -> row(CommandCodec.formatOf(c.renewals()), FIRST, RENEW, RENEWS, BY_MODE);
-      case LeaseRevoke _ -> row(1, FIRST, RENEW, RELEASES, BY_MODE);
-      case LockAcquire c -> ofAcquire(c);
-      case Command.ForgetJob _ -> row(17, SEVENTH, REMOVE, DELETES, BY_MODE);
-      case BreakDeadlock _ -> row(16, SIXTH, SERVICE, ADMINISTERS, BY_MODE);
-      case LockRelease c when !isLock(c.name()) -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
-      case CancelWait c when c.request() != null -> row(8, FIRST, RENEW, RELEASES, BY_MODE);
-      case CancelWait c when !isLock(c.name()) -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
-      case LockRelease _, CancelWait _ -> row(1, FIRST, RENEW, RELEASES, BY_MODE);
-      case ReleaseAfter _ -> row(13, THIRD, RENEW, RELEASES, BY_MODE);
-      case RenewWithTtl _ -> row(13, THIRD, RENEW, RENEWS, BY_MODE);
-      case ConfirmWaiter _ -> row(11, FIRST, RENEW, RELEASES, BY_MODE);
-      case LockForce _, Transfer _ -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
-      case Proclaim _ -> row(3, FIRST, WRITE, GROWS, BY_MODE);
       case Command.OfIds c -> ofIds(c);
       case Command.OfLatchesAndPeriods c -> ofLatchesAndPeriods(c);
       case Command.OfShards c -> ofShards(c);
       case Command.OfTree c -> ofTree(c);
-      case ClaimBackup _, ReportBackup _ -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
-      case RetireBackups _ -> row(15, FIFTH, SERVICE, ADMINISTERS, BY_MODE);
-      case SetLimits c when !c.changesAll() -> row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE);
-      case Compact c when c.grantsRevision() > 0 -> row(17, SEVENTH, SERVICE, ADMINISTERS, BY_MODE);
-      case SetLimits _, Compact _, ServerAlive _ -> row(1, FIRST, SERVICE, ADMINISTERS, BY_MODE);
-      case EtcdCompact _ -> row(13, THIRD, SERVICE, ADMINISTERS, BY_MODE);
-      case SetQuota c when c.quota().level() > THIRD ->
-          row(14, FOURTH, SERVICE, ADMINISTERS, BY_MODE);
-      case SetQuota _ -> row(13, THIRD, SERVICE, ADMINISTERS, BY_MODE);
-      case ServerGone _, FirstQuota _ -> row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE);
-      case AnnounceAddress _ -> row(4, FIRST, SERVICE, ADMINISTERS, BY_MODE);
-      case PublishKey _ -> row(5, FIRST, SERVICE, ADMINISTERS, BY_MODE);
-      case RaiseRevision _, SetLeaderZone _ -> row(13, THIRD, SERVICE, ADMINISTERS, BY_MODE);
-      case ChangeAccess c -> row(12, SECOND, SERVICE, GROWS, ALWAYS).atLeast(levelOf(c));
+      case Put c ->
+          row(formatOf(c), FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Delete _ -> row(1, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case DeletePrefix c ->
+          row(1, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, budgetOf(c), DIRECT, PLAIN);
+      case Add c ->
+          row(2, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
+              .from(THIRD, !c.bounds().isNone());
+      case Revert c -> row(13, THIRD, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
+      case Undo c ->
+          row(14, FOURTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c)
+              .from(FIFTH, c.isStep());
+      case Txn c -> ofTransaction(c).atLeast(GuardCodec.levelOf(c.transaction()));
+      case LeaseGrant c ->
+          row(formatOf(c), FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case NamedLeaseGrant _ ->
+          row(3, FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Renew c ->
+          row(formatOf(c), FIRST, RENEW, RENEWS, BY_MODE, c, REFUSED, c, PLAIN)
+              .from(FIFTH, renewsSession(c));
+      case LeaseRevoke _ ->
+          row(1, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case LockAcquire c ->
+          row(formatOf(c), FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN)
+              .from(SIXTH, !c.intent().isNone());
+      case LockRelease c ->
+          row(formatOf(c.name()), FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, c, PLAIN);
+      case CancelWait c ->
+          row(formatOf(c), FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case ReleaseAfter _ ->
+          row(13, THIRD, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case RenewWithTtl c -> row(13, THIRD, RENEW, RENEWS, BY_MODE, c, REFUSED, DIRECT, PLAIN);
+      case ConfirmWaiter _ ->
+          row(11, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case LockForce c ->
+          row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, budgetOf(c), DIRECT, PLAIN);
+      case Transfer _ -> row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case Proclaim _ -> row(3, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case BreakDeadlock _ ->
+          row(16, SIXTH, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case ForgetJob _ ->
+          row(17, SEVENTH, REMOVE, DELETES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case Command.OfBackups c -> ofBackups(c);
+      case ServerAlive _ ->
+          row(1, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case ServerGone _ ->
+          row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case AnnounceAddress _ ->
+          row(4, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case PublishKey _ ->
+          row(5, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case FirstQuota _ ->
+          row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case SetLimits c -> administers(c, c.changesAll() ? 1 : 8, FIRST);
+      case Compact c -> administers(c, 1, FIRST).from(SEVENTH, c.grantsRevision() > 0);
+      case EtcdCompact c -> administers(c, 13, THIRD);
+      case SetQuota c -> administers(c, 13, THIRD).from(FOURTH, c.quota().level() > THIRD);
+      case RaiseRevision c -> administers(c, 13, THIRD);
+      case SetLeaderZone c -> administers(c, 13, THIRD);
       // The only format that is newer than its level allows. A node proposes this command only
       // after all members have reported that they support the new level.
-      case RaiseLevel _ -> row(12, FIRST, SERVICE, ADMINISTERS, BY_MODE);
+      case RaiseLevel c -> administers(c, 12, FIRST);
+      case ChangeAccess c ->
+          row(12, SECOND, SERVICE, GROWS, ALWAYS, NO_OWNER, REFUSED, DIRECT, c).atLeast(levelOf(c));
     };
   }
 
-  private static CommandTraits ofTransaction(Txn txn) {
-    if (txn.transaction().hasBounds()) {
-      return row(13, THIRD, WRITE, GROWS, BY_MODE);
-    }
-    return txn.transaction().onlyRemoves()
-        ? row(TxnCodec.formatOf(txn), FIRST, REMOVE, DELETES, BY_MODE)
-        : row(TxnCodec.formatOf(txn), FIRST, WRITE, GROWS, BY_MODE);
+  /** The row of a command with which an administrator changes a setting of the cluster. */
+  private static CommandTraits administers(Audited c, int format, int level) {
+    return row(format, level, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
   }
 
-  private static CommandTraits ofAcquire(LockAcquire acquire) {
-    int format = acquire.confirmable() ? 11 : LockRequestCodec.formatOf(acquire);
-    return row(format, FIRST, ACQUIRE, GROWS, BY_MODE)
-        .atLeast(acquire.intent().isNone() ? FIRST : SIXTH);
+  private static CommandTraits ofTransaction(Txn c) {
+    if (c.transaction().hasBounds()) {
+      return row(13, THIRD, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN);
+    }
+    return c.transaction().onlyRemoves()
+        ? row(TxnCodec.formatOf(c), FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, c, PLAIN)
+        : row(TxnCodec.formatOf(c), FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN);
   }
 
   private static CommandTraits ofIds(Command.OfIds command) {
     return switch (command) {
-      case ReserveIds _ -> row(3, FIRST, SERVICE, GROWS, BY_MODE);
-      case TakeIds _, LeaseWorkerId _ -> row(3, FIRST, IDS, GROWS, BY_MODE);
-      case AdvanceFence _ -> row(3, FIRST, WRITE, GROWS, BY_MODE);
-      case RemovePool _ -> row(8, FIRST, REMOVE, DELETES, BY_MODE);
+      case ReserveIds _ -> row(3, FIRST, SERVICE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case TakeIds c -> row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN);
+      case LeaseWorkerId _ -> row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case AdvanceFence _ -> row(3, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case RemovePool _ ->
+          row(8, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
     };
   }
 
   private static CommandTraits ofLatchesAndPeriods(Command.OfLatchesAndPeriods command) {
     return switch (command) {
-      case ArriveLatch _ -> row(3, FIRST, ACQUIRE, GROWS, BY_MODE);
-      case RemoveLatch _ -> row(3, FIRST, REMOVE, DELETES, BY_MODE);
-      case ClaimOnce c when c.maxHoldMillis() > 0 -> row(16, SIXTH, ACQUIRE, GROWS, BY_MODE);
-      case ClaimOnce _ -> row(9, FIRST, ACQUIRE, GROWS, BY_MODE);
-      case FinishOnce _ -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
-      case RemoveOnce _ -> row(8, FIRST, REMOVE, DELETES, BY_MODE);
+      case ArriveLatch _ ->
+          row(3, FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case RemoveLatch _ ->
+          row(3, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case ClaimOnce c ->
+          row(9, FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
+              .from(SIXTH, c.maxHoldMillis() > 0);
+      case FinishOnce _ -> row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case RemoveOnce _ ->
+          row(8, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+    };
+  }
+
+  private static CommandTraits ofBackups(Command.OfBackups command) {
+    return switch (command) {
+      case ClaimBackup _, ReportBackup _ ->
+          row(15, FIFTH, RENEW, RENEWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case RetireBackups c -> administers(c, 15, FIFTH);
     };
   }
 
   private static CommandTraits ofShards(Command.OfShards command) {
     return switch (command) {
-      case JoinGroup c when c.options().hasDelays() -> row(15, FIFTH, ACQUIRE, GROWS, BY_MODE);
-      case JoinGroup _ -> row(14, FOURTH, ACQUIRE, GROWS, BY_MODE);
-      case ResizeGroup _ -> row(14, FOURTH, WRITE, GROWS, BY_MODE);
-      case ReleaseShards _, RemoveWorker _ -> row(14, FOURTH, RENEW, RELEASES, BY_MODE);
-      case DeleteGroup _ -> row(14, FOURTH, REMOVE, DELETES, BY_MODE);
-      case GiveBackShards _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
+      case JoinGroup c ->
+          row(14, FOURTH, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
+              .from(FIFTH, c.options().hasDelays());
+      case ResizeGroup c -> row(14, FOURTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
+      case ReleaseShards _ ->
+          row(14, FOURTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case RemoveWorker c ->
+          row(14, FOURTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
+      case DeleteGroup c -> row(14, FOURTH, REMOVE, DELETES, BY_MODE, c, REFUSED, DIRECT, PLAIN);
+      case GiveBackShards _ ->
+          row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       // Quotas can refuse a cancellation, so that no client fills the history by alternating.
-      case DrainWorkers c when c.cancel() -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
-      case DrainWorkers _ -> row(15, FIFTH, RENEW, RELEASES, BY_MODE);
+      case DrainWorkers c when c.cancel() ->
+          row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
+      case DrainWorkers c -> row(15, FIFTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
     };
   }
 
   private static CommandTraits ofTree(Command.OfTree command) {
     return switch (command) {
-      case OpenSession _ -> row(15, FIFTH, ACQUIRE, GROWS, BY_MODE);
-      case ResumeSession _ -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
-      case CloseSession _, RemoveSession _ -> row(15, FIFTH, RENEW, RELEASES, BY_MODE);
+      case OpenSession _ ->
+          row(15, FIFTH, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case ResumeSession _ ->
+          row(15, FIFTH, RENEW, RENEWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case CloseSession _ ->
+          row(15, FIFTH, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case RemoveSession c ->
+          row(15, FIFTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
       case EditNodes c when c.write().onlyRemoves() ->
-          row(16, SIXTH, REMOVE, DELETES, BY_MODE).inParts();
-      case EditNodes _ -> row(16, SIXTH, WRITE, GROWS, BY_MODE).inParts();
-      case AddPart _ -> row(16, SIXTH, WRITE, ADMINISTERS, BY_MODE);
-      case RevertNodes c when c.batch().hasLargeData() ->
-          row(16, SIXTH, WRITE, GROWS, BY_MODE).inParts();
-      case RevertNodes _, ImportNodes _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE).inParts();
-      case WriteTree c when c.onlyRemoves() -> row(15, FIFTH, REMOVE, DELETES, BY_MODE).inParts();
-      case WriteTree _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE).inParts();
+          row(16, SIXTH, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c).inParts();
+      case EditNodes c ->
+          row(16, SIXTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c).inParts();
+      case AddPart _ ->
+          row(16, SIXTH, WRITE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case RevertNodes c ->
+          row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c)
+              .from(SIXTH, c.batch().hasLargeData())
+              .inParts();
+      case ImportNodes c ->
+          row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c).inParts();
+      // TreeWrites gives each write a budget of its own.
+      case WriteTree c when c.onlyRemoves() ->
+          row(15, FIFTH, REMOVE, DELETES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN).inParts();
+      case WriteTree _ ->
+          row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN).inParts();
     };
   }
 
@@ -269,8 +336,36 @@ public record CommandTraits(
     return CommandCodec.formatOf(renew.renewals()) == Level.formatMax(FIFTH);
   }
 
-  private static boolean isLock(LockName name) {
-    return name.kind() == LockKind.LOCK;
+  private static int formatOf(Put put) {
+    return put.lease() instanceof OwnTtl ? 2 : 1;
+  }
+
+  private static int formatOf(LeaseGrant grant) {
+    return grant.labels().isEmpty() ? 1 : 2;
+  }
+
+  private static int formatOf(Renew renew) {
+    return renew.guards().isEmpty() ? CommandCodec.formatOf(renew.renewals()) : 9;
+  }
+
+  private static int formatOf(LockAcquire acquire) {
+    return acquire.confirmable() ? 11 : LockRequestCodec.formatOf(acquire);
+  }
+
+  private static int formatOf(CancelWait cancel) {
+    return cancel.request() == null ? formatOf(cancel.name()) : 8;
+  }
+
+  private static int formatOf(LockName name) {
+    return name.kind() == LockKind.LOCK ? 1 : 3;
+  }
+
+  private static Budget budgetOf(DeletePrefix delete) {
+    return new Budget.OfPrefix(delete.prefix());
+  }
+
+  private static Budget budgetOf(LockForce force) {
+    return new Budget.OfGrants(force.name(), force.token());
   }
 
   private static int levelOf(ChangeAccess command) {
@@ -280,18 +375,35 @@ public record CommandTraits(
   }
 
   private static CommandTraits row(
-      int format, int level, RequestPriority priority, Effect effect, Enforcement enforcement) {
-    return new CommandTraits(format, level, priority, effect, enforcement, false);
+      int format,
+      int level,
+      RequestPriority priority,
+      Effect effect,
+      Enforcement enforcement,
+      @Nullable OwnerDependent owned,
+      Budget budget,
+      @Nullable Inspected inspected,
+      @Nullable Audited audited) {
+    return new CommandTraits(
+        format, level, priority, effect, enforcement, owned, budget, inspected, audited, false);
   }
 
   private CommandTraits inParts() {
-    return new CommandTraits(format, level, priority, effect, enforcement, true);
+    return with(format, level, true);
+  }
+
+  /** Raises this row to the level {@code needed} if the command uses a feature of that level. */
+  private CommandTraits from(int needed, boolean usesFeature) {
+    return usesFeature ? atLeast(needed) : this;
   }
 
   /** Raises this row to {@code needed} and its format, unless it has that level already. */
   private CommandTraits atLeast(int needed) {
-    return level >= needed
-        ? this
-        : row(Level.formatMax(needed), needed, priority, effect, enforcement);
+    return level >= needed ? this : with(Level.formatMax(needed), needed, allowsParts);
+  }
+
+  private CommandTraits with(int format, int level, boolean parts) {
+    return new CommandTraits(
+        format, level, priority, effect, enforcement, owned, budget, inspected, audited, parts);
   }
 }
