@@ -235,7 +235,7 @@ public final class EtcdCall {
   /** Aborts the call, so that the client sees an incomplete response. */
   void cut() {
     cleanUp();
-    exchange.cut();
+    exchange.channel().cut();
   }
 
   /** Adds the header to a response. The header has no revision if {@code revision} is 0. */

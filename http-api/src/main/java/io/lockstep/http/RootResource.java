@@ -31,7 +31,7 @@ public final class RootResource {
   public void serve(Exchange exchange) {
     exchange.refuseBody();
     exchange.query().finish();
-    exchange.varies(HeaderNames.ACCEPT);
+    exchange.response().varies(HeaderNames.ACCEPT);
     if (AcceptHeader.prefersSecond(exchange.list(HttpHeaders.ACCEPT), "text/plain", "text/html")) {
       DocsResource.send(exchange, console);
       return;

@@ -210,7 +210,7 @@ public final class StartingService {
     private void refuse(Exchange exchange) {
       ErrorFormat format = protocol.errorsAt(exchange.target().path());
       if (format != null) {
-        exchange.errorsAs(format);
+        exchange.response().errorsAs(format);
       }
       exchange.closeAfterAnswer();
       exchange.problem(

@@ -37,7 +37,18 @@ public record CoordinatorOptions(
 
   /** The values that nodes use. The documentation lists them. */
   public static final CoordinatorOptions DEFAULT =
-      new CoordinatorOptions(4_096, 64 << 20, 32_768, 10_000, 20, 100, 50, 10_000, 500, 500, 250);
+      new CoordinatorOptions(
+          /* outstandingMax= */ 4_096,
+          /* outstandingBytesMax= */ 64 << 20,
+          /* readsMax= */ 32_768,
+          /* waitsMax= */ 10_000,
+          /* sweepMillis= */ 20,
+          /* readOverlapMillis= */ 100,
+          /* renewalWindowMillis= */ 50,
+          /* renewalsMax= */ 10_000,
+          /* stallMillisMax= */ 500,
+          /* aliveMillis= */ 500,
+          /* housekeepingMillis= */ 250);
 
   public CoordinatorOptions {
     Invariant.check(

@@ -62,7 +62,7 @@ public final class EtcdResource {
   }
 
   public void serve(Exchange exchange) {
-    exchange.errorsAs(ERRORS);
+    exchange.response().errorsAs(ERRORS);
     attempt(exchange, () -> route(exchange));
   }
 
@@ -80,20 +80,20 @@ public final class EtcdResource {
     boolean read = exchange.method().equals("GET") || exchange.method().equals("HEAD");
     switch (path) {
       case VERSION -> {
-        exchange.route("GET /version");
+        exchange.record().route("GET /version");
         exchange.access().allowAlways();
         requireMethod(read);
         JsonWriter json = exchange.json().begin().field("etcdserver", EtcdService.SERVER_VERSION);
         exchange.answer(200, json.field("etcdcluster", CLUSTER_VERSION).end());
       }
       case HEALTH -> {
-        exchange.route("GET /health");
+        exchange.record().route("GET /health");
         exchange.access().allowAlways();
         requireMethod(read);
         health(exchange);
       }
       default -> {
-        exchange.route("etcd v3");
+        exchange.record().route("etcd v3");
         requireMethod(exchange.method().equals("POST"));
         UNSUPPORTED.check(exchange);
         String name = path.substring(path.indexOf('/', 1) + 1);

@@ -100,7 +100,7 @@ final class JsonTransport implements Transport {
     if (out == null) {
       refuse(exchange, error);
     } else if (!isStream || parts != null) {
-      exchange.cut();
+      exchange.channel().cut();
     } else {
       JsonWriter json = exchange.json();
       writeStreamError(json, error);

@@ -61,7 +61,7 @@ public final class GrpcResource {
     EtcdMethod method = EtcdMethods.named(path);
     boolean isStream =
         method == null ? path.equals(HealthService.WATCH) : method.kind() != EtcdMethod.Kind.UNARY;
-    exchange.route(isStream ? "etcd gRPC stream" : "etcd gRPC");
+    exchange.record().route(isStream ? "etcd gRPC stream" : "etcd gRPC");
     GrpcCall call = new GrpcCall(exchange, isStream, open::remove);
     call.attempt(
         () -> {

@@ -12,7 +12,7 @@ final class Metadata {
   private Metadata() {}
 
   static boolean isGrpc(Exchange exchange) {
-    if (!exchange.isHttp2() || !exchange.method().equals("POST")) {
+    if (!exchange.channel().isHttp2() || !exchange.method().equals("POST")) {
       return false;
     }
     String type = mediaType(exchange);

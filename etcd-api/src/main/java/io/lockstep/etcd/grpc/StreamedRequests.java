@@ -59,7 +59,7 @@ final class StreamedRequests implements BodyListener {
 
   @Override
   public void failed() {
-    exchange.cut();
+    exchange.channel().cut();
   }
 
   void pause() {

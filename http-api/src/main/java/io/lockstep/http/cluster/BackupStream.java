@@ -54,7 +54,7 @@ final class BackupStream {
   void start(AppliedSnapshot capture, WorkerExecutor workers, Runnable onEncoded) {
     exchange.onDisconnect(() -> stop("the client has disconnected"));
     out.keepsState(() -> breakOff(RecoveryProblem.LOADING));
-    exchange.audit("backup begun: revision=" + revision);
+    exchange.record().audit("backup begun: revision=" + revision);
     workers
         .executeBlocking(
             () -> {
@@ -146,7 +146,7 @@ final class BackupStream {
     }
     if (encoded && !ended && !exchange.isOver() && pieces.isEmpty()) {
       ended = true;
-      exchange.audit("backup complete: revision=" + revision + " bytes=" + sentBytes);
+      exchange.record().audit("backup complete: revision=" + revision + " bytes=" + sentBytes);
       output.end();
     }
   }
@@ -155,8 +155,8 @@ final class BackupStream {
     stop(reason);
     if (!ended && !exchange.isOver()) {
       ended = true;
-      exchange.audit("backup broken off: revision=" + revision + " reason=" + reason);
-      exchange.cut();
+      exchange.record().audit("backup broken off: revision=" + revision + " reason=" + reason);
+      exchange.channel().cut();
     }
   }
 }

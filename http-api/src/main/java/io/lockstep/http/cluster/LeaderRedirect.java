@@ -54,17 +54,18 @@ public final class LeaderRedirect {
     String leader = requested && !local ? leaderUrl(exchange) : "";
     // The resource refuses such a body at once. A redirect would wait for it.
     boolean unexpectedBody =
-        exchange.hasBody() && (exchange.isRead() || exchange.method().equals("DELETE"));
+        exchange.channel().bodyLength() != 0
+            && (exchange.isRead() || exchange.method().equals("DELETE"));
     if (leader.isEmpty() || unexpectedBody || DOT_SEGMENTS.matcher(target.path()).find()) {
       return false;
     }
-    exchange.route(REDIRECT);
+    exchange.record().route(REDIRECT);
     String location = leader + target.encoded();
     exchange.body(
         body ->
             exchange
                 .with(HttpHeaders.LOCATION, location)
-                .answerEmpty(TEMPORARY_REDIRECT, coordinator.view().revision()));
+                .send(TEMPORARY_REDIRECT, coordinator.view().revision(), null, null));
     return true;
   }
 

@@ -55,7 +55,7 @@ public final class CertificateCheck {
     }
     ErrorFormat format = errorFormats.apply(path);
     if (format != null) {
-      exchange.errorsAs(format);
+      exchange.response().errorsAs(format);
     }
     exchange.with(HttpHeaderNames.WWW_AUTHENTICATE, CHALLENGE);
     throw new ProblemException(

@@ -26,7 +26,7 @@ final class CorsHandler {
     if (allowedOrigins.isEmpty()) {
       return;
     }
-    exchange.varies(HttpHeaders.ORIGIN);
+    exchange.response().varies(HttpHeaders.ORIGIN);
     String origin = allowedOrigin(exchange);
     if (origin != null) {
       exchange
@@ -49,7 +49,7 @@ final class CorsHandler {
         || allowedOrigin(exchange) == null) {
       return false;
     }
-    exchange.route("OPTIONS");
+    exchange.record().route("OPTIONS");
     exchange.refuseBody();
     String headers = exchange.header(HttpHeaders.ACCESS_CONTROL_REQUEST_HEADERS);
     if (headers != null) {
@@ -58,7 +58,7 @@ final class CorsHandler {
     exchange
         .with(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, METHODS)
         .with(HttpHeaders.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_CACHE_SECONDS)
-        .answerEmpty(NO_CONTENT, exchange.serverContext().nodeInfo().revision());
+        .send(NO_CONTENT, exchange.serverContext().nodeInfo().revision(), null, null);
     return true;
   }
 

@@ -118,12 +118,12 @@ public final class RecoveryGate {
   private void refuse(Exchange exchange, RecoveryStatus status) {
     ErrorFormat format = errorFormats.apply(exchange.target().path());
     if (format != null) {
-      exchange.errorsAs(format);
+      exchange.response().errorsAs(format);
     }
     if (!status.isDone()) {
       exchange.problem(RecoveryProblem.of(status));
     } else if (RequestDispatcher.wantsEvents(exchange)) {
-      exchange.cut();
+      exchange.channel().cut();
     } else {
       exchange.problem(RecoveryProblem.loading());
     }

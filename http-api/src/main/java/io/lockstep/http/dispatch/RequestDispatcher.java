@@ -17,6 +17,7 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.ServerContext;
+import io.lockstep.http.server.StreamAccess;
 import io.lockstep.raft.peer.TcpKeepAlive;
 import io.lockstep.raft.vertx.VertxInternals;
 import io.vertx.core.http.HttpConnection;
@@ -93,7 +94,7 @@ public final class RequestDispatcher {
       List<Exchange> open = new ArrayList<>();
       connections.values().forEach(connection -> connection.addExchangesTo(open));
       rechecking = true;
-      loop.forEachInSteps(open.iterator(), Exchange::recheckPermissions, () -> rechecking = false);
+      loop.forEachInSteps(open.iterator(), StreamAccess::recheckIfOpen, () -> rechecking = false);
     }
   }
 
@@ -192,7 +193,7 @@ public final class RequestDispatcher {
               ProblemCode.HTTPS_REQUIRED,
               "this port speaks TLS: begin the URL with https://, and send a client certificate"));
     } else if (connection.isClosing() && wantsEvents(exchange)) {
-      exchange.cut();
+      exchange.channel().cut();
     } else if (connection.isClosing()) {
       exchange.problem(
           Problem.of(ProblemCode.SHUTTING_DOWN, "this node is stopping").retryAfter(retryMillis()));
@@ -238,7 +239,7 @@ public final class RequestDispatcher {
       case MALFORMED ->
           Problem.of(
               ProblemCode.MALFORMED_HTTP,
-              "this is not valid " + (exchange.isHttp2() ? "HTTP/2" : "HTTP/1.1"));
+              "this is not valid " + (exchange.channel().isHttp2() ? "HTTP/2" : "HTTP/1.1"));
     };
   }
 

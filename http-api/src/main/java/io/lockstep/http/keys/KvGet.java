@@ -92,7 +92,7 @@ public final class KvGet {
     exchange.with(HttpHeaders.ETAG, Keys.etag(modRevision));
     String ifNoneMatch = exchange.list(HttpHeaders.IF_NONE_MATCH);
     if (ifNoneMatch != null && Conditions.matchesIfNoneMatch(ifNoneMatch, modRevision)) {
-      exchange.answerEmpty(304, view.revision());
+      exchange.send(304, view.revision(), null, null);
     } else {
       show(exchange, view, record, raw);
     }

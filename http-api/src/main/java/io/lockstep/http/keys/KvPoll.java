@@ -102,7 +102,8 @@ final class KvPoll {
 
     @Override
     public void unchanged(Exchange exchange, LocalState state) {
-      Reads.local(exchange, consistency, state, (x, view) -> x.answerEmpty(204, view.revision()));
+      Reads.local(
+          exchange, consistency, state, (x, view) -> x.send(204, view.revision(), null, null));
     }
 
     @Override

@@ -63,7 +63,7 @@ final class KvRange {
     query.finish();
     Keys.requirePrefix(prefix);
     consistency.requireReaches(page.at().revision());
-    exchange.varies(HeaderNames.ACCEPT);
+    exchange.response().varies(HeaderNames.ACCEPT);
     Need need = new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(prefix));
     if (keysOnly) {
       exchange.record().variant("keys");

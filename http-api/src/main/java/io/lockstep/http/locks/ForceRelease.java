@@ -89,6 +89,7 @@ final class ForceRelease {
     @Override
     protected void arrived(SubmissionResult result) {
       exchange()
+          .record()
           .audit(
               "force-release "
                   + ObjectKind.of(force.name().kind()).text()

@@ -60,7 +60,7 @@ final class TicketRequests {
    */
   void poll(Exchange exchange, LockName name) {
     exchange.refuseBody();
-    exchange.varies(HeaderNames.ACCEPT);
+    exchange.response().varies(HeaderNames.ACCEPT);
     boolean stream =
         AcceptHeader.prefersSecond(
             exchange.list(HttpHeaders.ACCEPT), "application/json", "text/event-stream");
@@ -141,7 +141,7 @@ final class TicketRequests {
     if (result instanceof SubmissionResult.Done done
         && done.applied().result() instanceof Failure.Deadlock deadlock) {
       exchange.record().applied(done.applied());
-      exchange.errorRevision(done.applied().revision());
+      exchange.response().errorRevision(done.applied().revision());
       if (done.applied().replayed()) {
         exchange.with(HeaderNames.IDEMPOTENCY_REPLAYED, HeaderNames.TRUE);
       }
@@ -167,7 +167,7 @@ final class TicketRequests {
   static void writeWaited(Exchange exchange, JsonWriter json, SubmissionResult result) {
     if (result instanceof SubmissionResult.Done done) {
       done.countedFromNanos()
-          .ifPresent(from -> json.field("waited_ms", exchange.millisUntil(from)));
+          .ifPresent(from -> json.field("waited_ms", exchange.record().millisUntil(from)));
     }
   }
 

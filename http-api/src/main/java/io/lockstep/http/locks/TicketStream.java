@@ -102,7 +102,7 @@ final class TicketStream {
         if (success instanceof Result.LockGranted) {
           out.end();
         } else if (out.full()) {
-          exchange.cut();
+          exchange.channel().cut();
         } else {
           poll(done, INTERVAL_MILLIS);
         }
@@ -115,7 +115,7 @@ final class TicketStream {
           exchange.problem(problem);
         }
       }
-      case Result.OutcomeOnly none -> exchange.cut();
+      case Result.OutcomeOnly none -> exchange.channel().cut();
     }
   }
 

@@ -72,7 +72,7 @@ public final class Mutations {
     switch (answer) {
       case SubmissionResult.Done(AppliedResult applied, Timing timing, _) -> {
         exchange.with(HeaderNames.SERVER_TIMING, ServerTiming.of(timing));
-        exchange.errorRevision(applied.revision());
+        exchange.response().errorRevision(applied.revision());
         exchange.record().applied(applied);
         exchange.commitMillis(LeaseFields.commitMillisOf(timing));
         if (applied.replayed()) {

@@ -191,7 +191,7 @@ public final class Reads {
     if (view.isUnloaded()) {
       throw new ProblemException(RecoveryProblem.loading());
     }
-    exchange.errorRevision(view.revision());
+    exchange.response().errorRevision(view.revision());
     reading.read(exchange, view);
   }
 

@@ -98,7 +98,7 @@ public final class Router {
   private static Consumer<Exchange> withLabel(String row, Consumer<Exchange> handler) {
     String label = WILDCARD.matcher(row).replaceFirst("");
     return exchange -> {
-      exchange.route(label);
+      exchange.record().route(label);
       handler.accept(exchange);
     };
   }

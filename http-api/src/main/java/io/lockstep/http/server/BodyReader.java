@@ -146,7 +146,7 @@ final class BodyReader implements BodyListener {
       done = true;
       Bytes body = Bytes.wrap(size == array.length ? array : Arrays.copyOf(array, size));
       array = EMPTY;
-      exchange.bodyRead();
+      exchange.record().bodyRead();
       boolean isValue = tooLargeCode == ProblemCode.VALUE_TOO_LARGE;
       long needed = isValue ? RequestMemory.ofValue(body) : RequestMemory.ofJson(body);
       if (memory.reserve(exchange, needed)) {
@@ -163,7 +163,7 @@ final class BodyReader implements BodyListener {
       refuse(Problem.of(ProblemCode.MALFORMED_HTTP, "the body is not well-formed"));
       // Vert.x closes the connection after this method, and would drop the response. If this node
       // closes the connection first, Vert.x still sends the response.
-      exchange.cut();
+      exchange.channel().cut();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.lockstep.http.server;
 
 import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.http.connection.ClientSocket;
 import io.lockstep.http.connection.RequestChannel;
 import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.HeaderNames;
@@ -135,11 +136,6 @@ public final class Exchange {
     return channel;
   }
 
-  /** Whether the request came over HTTP/2. */
-  public boolean isHttp2() {
-    return channel.isHttp2();
-  }
-
   public Response response() {
     return response;
   }
@@ -188,11 +184,6 @@ public final class Exchange {
     return streamAccess == null ? Set.of() : streamAccess.watchChecks();
   }
 
-  /** The subject of the client's certificate; null unless it has a valid one. */
-  public @Nullable String certificateSubject() {
-    return client() instanceof ClientIdentity.Known ? connection.socket().peerSubject() : null;
-  }
-
   /** The facts about this request that only the audit log reports. */
   public AuditRecord auditRecord() {
     if (auditRecord == null) {
@@ -226,19 +217,13 @@ public final class Exchange {
     }
   }
 
+  ClientSocket socket() {
+    return connection.socket();
+  }
+
   /** Whether the request came over TLS. */
   public boolean isSecure() {
     return connection.socket().isSecure();
-  }
-
-  /** The id of the request, which the response contains. */
-  public String id() {
-    return record.id();
-  }
-
-  /** Sets the route name for metrics and the log. It must come from a small fixed set. */
-  public void route(String name) {
-    record.route(name);
   }
 
   /** Whether the request has a timeout. A client without one may not retry at another node. */
@@ -262,11 +247,6 @@ public final class Exchange {
   /** Counts the timeout from now on. For a request whose body is a stream of further requests. */
   public void restartTimeout() {
     timeoutDelayNanos = serverContext.nodeInfo().nanoTime() - record.startedNanos();
-  }
-
-  /** The time from the arrival of the request until {@code nanos}, rounded down; at least 0. */
-  public long millisUntil(long nanos) {
-    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - record.startedNanos()));
   }
 
   /**
@@ -366,16 +346,8 @@ public final class Exchange {
     return !mayStayOpen() || streamAccess().recheck();
   }
 
-  private boolean mayStayOpen() {
+  boolean mayStayOpen() {
     return streamAccess != null || isWaiting();
-  }
-
-  /** Keeps the token of an open request valid, and ends the request if it has lost a permission. */
-  public void recheckPermissions() {
-    if (!over && mayStayOpen()) {
-      streamAccess().tokenIsInUse();
-      streamAccess().recheck();
-    }
   }
 
   /** Runs a step that can take milliseconds: at once, or later if the loop has many of them. */
@@ -413,21 +385,11 @@ public final class Exchange {
         });
   }
 
-  /** Records that the whole body has arrived. */
-  public void bodyRead() {
-    record.bodyRead();
-  }
-
   /** Throws if the request has a body. */
   public void refuseBody() {
-    if (hasBody()) {
+    if (channel.bodyLength() != 0) {
       throw new ProblemException(ProblemCode.UNEXPECTED_BODY, method() + " takes no body here");
     }
-  }
-
-  /** Whether the headers announce a body. */
-  public boolean hasBody() {
-    return channel.bodyLength() != 0;
   }
 
   /** Clears and returns the loop's shared writer. Send its text before calling this again. */
@@ -441,11 +403,6 @@ public final class Exchange {
     return this;
   }
 
-  /** Adds {@code name} to {@code Vary}, because the response depends on that request header. */
-  public void varies(CharSequence name) {
-    response.varies(name);
-  }
-
   /** Responds with JSON, at the current revision of this node. */
   public void answer(int status, JsonWriter json) {
     answer(status, serverContext.nodeInfo().revision(), json);
@@ -454,11 +411,6 @@ public final class Exchange {
   /** Responds with JSON at {@code revision}. */
   public void answer(int status, long revision, JsonWriter json) {
     send(status, revision, HeaderNames.JSON, response.endLine(json));
-  }
-
-  /** Responds without a body. */
-  public void answerEmpty(int status, long revision) {
-    send(status, revision, null, null);
   }
 
   /** Responds with {@code body}. */
@@ -475,7 +427,7 @@ public final class Exchange {
 
   /** Ignores the unread part of the request. With HTTP/1.1, no other request can follow then. */
   void ignoreRestOfRequest() {
-    if (!isHttp2()) {
+    if (!channel.isHttp2()) {
       closeAfterAnswer();
     }
   }
@@ -489,31 +441,12 @@ public final class Exchange {
     return commitMillis;
   }
 
-  /** Makes later error responses report {@code revision} instead of the current revision. */
-  public void errorRevision(long revision) {
-    response.errorRevision(revision);
-  }
-
-  /** Makes later error responses use the format of another API, such as etcd's. */
-  public void errorsAs(ErrorFormat format) {
-    response.errorsAs(format);
-  }
-
   /** Responds with an error, and logs it if it is the server's fault. */
   public void problem(Problem problem) {
     if (!over) {
       record.failed(problem);
     }
     response.problem(problem);
-  }
-
-  /**
-   * Writes an operation to the audit log.
-   *
-   * @param operation the operation and its effect
-   */
-  public void audit(String operation) {
-    record.audit(operation);
   }
 
   /**
@@ -525,14 +458,6 @@ public final class Exchange {
       ignoreRestOfRequest();
       problem(problem);
     }
-  }
-
-  /**
-   * Closes the connection, or resets the stream of HTTP/2, when everything written has been sent.
-   * The client of an unfinished response can see that it is incomplete.
-   */
-  public void cut() {
-    channel.cut();
   }
 
   /** Called when the client has disconnected. Runs the action of {@link #onDisconnect}. */

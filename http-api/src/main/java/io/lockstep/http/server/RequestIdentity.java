@@ -8,6 +8,7 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.RequestOutcome;
+import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.Command;
@@ -193,5 +194,12 @@ public final class RequestIdentity implements Supplier<Caller> {
     // The token may have been valid at the first attempt, and this node does not know its user.
     boolean mayBeRetry = refusal != null && exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null;
     return mayBeRetry ? problem.withOutcome(RequestOutcome.UNKNOWN) : problem;
+  }
+
+  /** The subject of the client's certificate; null unless it has a valid one. */
+  public @Nullable String certificateSubject() {
+    return exchange.client() instanceof ClientIdentity.Known
+        ? exchange.socket().peerSubject()
+        : null;
   }
 }

@@ -57,11 +57,17 @@ public final class RequestRecord {
     return id;
   }
 
+  /** The time from the arrival of the request until {@code nanos}, rounded down; at least 0. */
+  public long millisUntil(long nanos) {
+    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - startedNanos));
+  }
+
   long startedNanos() {
     return startedNanos;
   }
 
-  void route(String name) {
+  /** Sets the route name for metrics and the log. It must come from a small fixed set. */
+  public void route(String name) {
     route = name;
   }
 
@@ -168,7 +174,7 @@ public final class RequestRecord {
   }
 
   /** Writes an {@code audit:} line to the log of the node. */
-  void audit(String effect) {
+  public void audit(String effect) {
     String by =
         exchange.client() instanceof ClientIdentity.Known known
             ? " by=\"" + known.owner() + '"'

@@ -43,15 +43,18 @@ public final class Response {
     return problemDelegate != null;
   }
 
-  void errorRevision(long revision) {
+  /** Makes later errors report {@code revision} instead of the current revision. */
+  public void errorRevision(long revision) {
     errorRevision = revision;
   }
 
-  void errorsAs(ErrorFormat format) {
+  /** Makes later errors use the format of another API, such as etcd's. */
+  public void errorsAs(ErrorFormat format) {
     errorFormat = format;
   }
 
-  void varies(CharSequence name) {
+  /** Adds {@code name} to {@code Vary}, because the response depends on that request header. */
+  public void varies(CharSequence name) {
     String others = channel.responseHeader(HttpHeaders.VARY);
     channel.putHeader(HttpHeaders.VARY, others == null ? name : others + ", " + name);
   }
@@ -157,7 +160,7 @@ public final class Response {
     ErrorFormat format = errorFormat;
     int status = problem.status();
     if (format == null) {
-      problem.write(json, exchange.id(), revision, node.leader());
+      problem.write(json, exchange.record().id(), revision, node.leader());
     } else {
       status = format.write(json, problem);
     }
@@ -198,7 +201,7 @@ public final class Response {
       channel.putHeader(HeaderNames.REVISION, Long.toString(revision));
       channel.putHeader(HeaderNames.LEADER, node.leader());
       channel.putHeader(HeaderNames.NODE, node.node());
-      channel.putHeader(HeaderNames.REQUEST_ID, exchange.id());
+      channel.putHeader(HeaderNames.REQUEST_ID, exchange.record().id());
       ClusterCheck.addHeaders(channel, node);
     }
   }

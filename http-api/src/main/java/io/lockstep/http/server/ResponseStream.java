@@ -183,7 +183,7 @@ public final class ResponseStream {
       return;
     }
     if (deniedFrame == null || insideFrame) {
-      exchange.cut();
+      exchange.channel().cut();
       return;
     }
     JsonWriter text = exchange.json();
@@ -229,7 +229,7 @@ public final class ResponseStream {
     dropWriter();
     exchange.run(beforeEnd);
     endedEarly = true;
-    exchange.cut();
+    exchange.channel().cut();
   }
 
   /** Removes every reference to the state, as the client may take long to read the rest. */

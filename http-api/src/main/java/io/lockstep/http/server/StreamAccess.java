@@ -100,8 +100,16 @@ public final class StreamAccess {
     return watches == null ? Set.of() : watches.all();
   }
 
+  /** Keeps the token of an open request valid, and ends the request if it has lost a permission. */
+  public static void recheckIfOpen(Exchange exchange) {
+    if (!exchange.isOver() && exchange.mayStayOpen()) {
+      exchange.streamAccess().tokenIsInUse();
+      exchange.streamAccess().recheck();
+    }
+  }
+
   /** See {@link Authenticator#tokenIsInUse}. */
-  void tokenIsInUse() {
+  private void tokenIsInUse() {
     AccessControl control = exchange.serverContext().access();
     if (control != null && (stream != null || exchange.isWaiting())) {
       control.authenticator().tokenIsInUse(exchange);

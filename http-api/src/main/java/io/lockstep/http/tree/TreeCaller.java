@@ -35,7 +35,7 @@ public final class TreeCaller {
     if (!exchange.address().isEmpty()) {
       identities.add(new Identity(Identity.IP, exchange.address()));
     }
-    String subject = exchange.certificateSubject();
+    String subject = exchange.identity().certificateSubject();
     if (subject != null && fits(subject)) {
       identities.add(new Identity(Identity.X509, subject));
     }

@@ -73,7 +73,7 @@ final class HttpWatchOutput implements WatchOutput {
 
   @Override
   public void abort() {
-    exchange.cut();
+    exchange.channel().cut();
   }
 
   @Override

@@ -158,7 +158,7 @@ public final class LongPoll implements Watcher {
   public void abort() {
     if (!ended) {
       end();
-      exchange.cut();
+      exchange.channel().cut();
     }
   }
 

@@ -67,7 +67,7 @@ public final class MultiWatchResource {
   }
 
   private void begin(Exchange exchange, WatchFormat format, Bytes body) {
-    exchange.varies(HeaderNames.ACCEPT);
+    exchange.response().varies(HeaderNames.ACCEPT);
     List<Requested> requests = parse(JsonBody.parse(body));
     exchange.serverContext().requestMemory().moveToWatches(exchange);
     List<Need> needs = requests.stream().map(request -> Needs.of(request.selection())).toList();

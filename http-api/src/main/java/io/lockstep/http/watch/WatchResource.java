@@ -71,7 +71,7 @@ public final class WatchResource {
     if (initial && from != 0) {
       throw Query.bad("initial", "and from exclude each other: send only one");
     }
-    exchange.varies(HeaderNames.ACCEPT);
+    exchange.response().varies(HeaderNames.ACCEPT);
     WatchFormat format = formatOf(exchange).withPrevious(previous);
     long after = after(exchange, from);
     if (after != NOW) {
