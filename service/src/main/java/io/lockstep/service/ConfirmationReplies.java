@@ -138,6 +138,7 @@ final class ConfirmationReplies {
       wait.checkAfter(parts.clock().nanoTime(), 0);
       return;
     }
+    assert !wait.reportInFlight : "a wait has one report in flight";
     inFlight++;
     wait.reportInFlight = true;
     wait.reportedNanos = parts.clock().nanoTime();

@@ -11,17 +11,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's request for a lock, from its acquire command to its answer or the client's disconnect.
  * Managed by {@link LockWaits}. Fields that are not final are owned by the service loop.
+ *
+ * <p>The invariants below are assertions, so only tests pay for them.
  */
 public final class LockWait {
-  /** The progress of the request. It may skip phases. */
+  /** What the service loop does for the request. Each constant lists the phases that follow it. */
   enum Phase {
-    /** The acquire command has no result yet. */
+    /**
+     * The loop has not seen a result of the acquire command. Next: WAITING if the request is
+     * queued, CANCELLING if its client has left, and otherwise DONE. A request that gets its answer
+     * at once never reaches the loop, and stays in this phase.
+     */
     SUBMITTED,
-    /** The request is in the lock's queue. */
+    /** The request is in the lock's queue. Next: CANCELLING or DONE. */
     WAITING,
-    /** The request is being removed from the queue. */
+    /**
+     * The node removes the request from the queue, or releases its grant. Next: CANCELLING for each
+     * further attempt, and then DONE.
+     */
     CANCELLING,
-    /** Nothing is left to do. */
+    /** Nothing is left to do. Next: SUBMITTED, if the answer does not reach the client. */
     DONE
   }
 
@@ -36,25 +45,30 @@ public final class LockWait {
   private final LockWaits waits;
   private final SubmissionCallback callback;
 
-  /** Whether the client was answered or has disconnected. */
+  /** Whether the client was answered or has disconnected. Set once, and always set in DONE. */
   private final AtomicBoolean answered = new AtomicBoolean();
 
-  Phase phase = Phase.SUBMITTED;
+  private Phase phase = Phase.SUBMITTED;
+
+  /** The position in the queue; null until the loop has seen it. Always set in WAITING. */
   @Nullable TicketId ticket;
 
-  /** The timing of the acquire command; null if the request was never queued. */
+  /** The timing of the acquire command; null unless it queued the request. Set in WAITING. */
   @Nullable Timing timing;
 
   /**
    * The index of the last known entry after which the request was still queued. A published state
-   * older than this entry cannot show the result of the wait.
+   * older than this entry cannot show the result of the wait. It is positive in WAITING.
    */
   long queuedIndex;
 
-  /** Whether an earlier attempt of the same request was queued. */
+  /** Whether an earlier attempt of the same request was queued. Set together with the timing. */
   boolean replayed;
 
-  /** Whether a report about the client is in flight: see {@link ConfirmationReplies}. */
+  /**
+   * Whether a report about the client is in flight: see {@link ConfirmationReplies}. At most one
+   * is, and it can outlast any phase.
+   */
   boolean reportInFlight;
 
   /** The report in flight; null if there is none or it was refused at once. */
@@ -63,26 +77,33 @@ public final class LockWait {
   /** When the last report was submitted. Its entry cannot be older. */
   long reportedNanos;
 
+  /** Whether the sweeper must look at the request when {@link #checkAtNanos} has come. */
   private boolean checkPending;
+
   private long checkAtNanos;
 
+  /**
+   * Whether a cancellation is in flight. At most one is, and only in CANCELLING. Its result either
+   * sets {@link #cancelledIndex} or leads to another attempt.
+   */
   boolean cancelInFlight;
 
   /**
-   * Whether to keep a grant that was made before the cancellation is applied. If true, the client
-   * gets the grant. If false, the grant is released.
+   * Whether to keep a grant that was made before the cancellation is applied. It is false only if
+   * nobody can receive the grant: the client has left, and has no key for a retry.
    */
   boolean keepGrant;
 
-  /** The index of the entry that cancelled the request; 0 until then. */
+  /** The index of the entry that applied the latest cancellation; 0 until that has a result. */
   long cancelledIndex;
 
   /**
    * The ticket, if other requests of the same lease still wait on it after the cancellation;
-   * otherwise null.
+   * otherwise null. Set together with {@link #cancelledIndex}.
    */
   @Nullable TicketId remainingTicket;
 
+  /** When the sweeper repeats a cancellation that has failed. */
   long cancelAgainNanos;
 
   /** Why this node ended the wait; null after a timeout or a disconnect. */
@@ -121,6 +142,32 @@ public final class LockWait {
    */
   public void undelivered(SubmissionResult answer) {
     waits.undelivered(this, answer);
+  }
+
+  boolean isIn(Phase expected) {
+    return phase == expected;
+  }
+
+  /** Changes the phase. Set the fields of the next phase first. */
+  void enter(Phase next) {
+    assert mayEnter(next) : next + " cannot follow " + phase;
+    phase = next;
+    assert phase != Phase.WAITING || (ticket != null && timing != null && queuedIndex > 0)
+        : "a waiter is queued";
+    assert phase != Phase.DONE || isAnswered() : "the client of a finished request has an answer";
+    assert cancelInFlight == (phase == Phase.CANCELLING) : "only a cancellation begins CANCELLING";
+    assert !cancelInFlight || cancelledIndex == 0 : "a cancellation in flight has no result";
+    assert !cancelInFlight || keepGrant || (isAnswered() && !hasKey) : "the client gets its grant";
+    assert remainingTicket == null || cancelledIndex > 0 : "a cancellation left the ticket";
+    assert report == null || reportInFlight : "a finished report is forgotten";
+  }
+
+  private boolean mayEnter(Phase next) {
+    return switch (next) {
+      case SUBMITTED -> isAnswered() && (phase == Phase.SUBMITTED || phase == Phase.DONE);
+      case WAITING -> phase == Phase.SUBMITTED && !isPolled();
+      case CANCELLING, DONE -> phase != Phase.DONE;
+    };
   }
 
   /** Answers the client. Returns false if it was answered before or has disconnected. */

@@ -12,6 +12,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.raft.node.Timing;
+import io.lockstep.service.LockWait.Phase;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -201,10 +202,10 @@ final class LockWaits implements Sweeper.Task {
   }
 
   private void startWaiting(LockWait wait, TicketId ticket) {
-    wait.phase = LockWait.Phase.WAITING;
+    wait.enter(Phase.WAITING);
     startSweeping();
     waiting.add(wait.futureLease(ticket), wait);
-    if (stopping && wait.phase == LockWait.Phase.WAITING) {
+    if (stopping && wait.isIn(Phase.WAITING)) {
       end(wait, RequestRefusal.SHUTTING_DOWN);
     }
   }
@@ -212,7 +213,7 @@ final class LockWaits implements Sweeper.Task {
   /** Compares a wait with the published state of its ticket. */
   private void check(LockWait wait, KvView view) {
     TicketId ticket = wait.ticket;
-    if (wait.phase != LockWait.Phase.WAITING || ticket == null || !waiting.mayServe()) {
+    if (!wait.isIn(Phase.WAITING) || ticket == null || !waiting.mayServe()) {
       return;
     }
     if (view.appliedIndex() < wait.queuedIndex) {
@@ -242,7 +243,7 @@ final class LockWaits implements Sweeper.Task {
    */
   private void confirmed(LockWait wait, AppliedResult applied) {
     TicketId ticket = wait.ticket;
-    if (wait.phase != LockWait.Phase.WAITING || ticket == null) {
+    if (!wait.isIn(Phase.WAITING) || ticket == null) {
       return;
     }
     wait.queuedIndex = Math.max(wait.queuedIndex, applied.index());
@@ -301,7 +302,7 @@ final class LockWaits implements Sweeper.Task {
 
   private void disconnected(LockWait wait) {
     TicketId ticket = wait.ticket;
-    if (wait.phase == LockWait.Phase.WAITING && ticket != null) {
+    if (wait.isIn(Phase.WAITING) && ticket != null) {
       waiting.remove(wait.futureLease(ticket), wait);
       giveUp(wait, ticket);
     }
@@ -309,7 +310,7 @@ final class LockWaits implements Sweeper.Task {
 
   /** The client disconnected before it received its answer. */
   private void giveUpAnswered(LockWait wait, TicketId ticket) {
-    wait.phase = LockWait.Phase.SUBMITTED;
+    wait.enter(Phase.SUBMITTED);
     giveUp(wait, ticket);
   }
 
@@ -331,12 +332,14 @@ final class LockWaits implements Sweeper.Task {
   }
 
   private void cancel(LockWait wait, TicketId ticket) {
-    wait.phase = LockWait.Phase.CANCELLING;
     cancelling.put(wait, ticket);
     startSweeping();
     // Another attempt with the same idempotency key may have received the grant.
     wait.keepGrant = wait.hasKey || !wait.isAnswered();
     wait.cancelInFlight = true;
+    wait.cancelledIndex = 0;
+    wait.remainingTicket = null;
+    wait.enter(Phase.CANCELLING);
     Command cancel =
         new Command.CancelWait(
             wait.acquire.name(), ticket, wait.keepGrant, wait.queuedNonce(ticket));
@@ -350,8 +353,9 @@ final class LockWaits implements Sweeper.Task {
 
   private void cancelCompleted(LockWait wait, long submittedNanos, SubmissionResult answer) {
     TicketId ticket = cancelling.get(wait);
+    assert ticket != null && wait.cancelInFlight : "a request outlasts its cancellation";
+    wait.cancelInFlight = false;
     if (!(answer instanceof SubmissionResult.Done done) || ticket == null) {
-      wait.cancelInFlight = false;
       wait.cancelAgainNanos = parts.clock().nanoTime() + CANCEL_AGAIN_NANOS;
       return;
     }
@@ -387,8 +391,8 @@ final class LockWaits implements Sweeper.Task {
   }
 
   private void finish(LockWait wait) {
-    if (wait.phase != LockWait.Phase.DONE) {
-      wait.phase = LockWait.Phase.DONE;
+    if (!wait.isIn(Phase.DONE)) {
+      wait.enter(Phase.DONE);
       waiting.dismiss();
     }
   }
@@ -425,7 +429,7 @@ final class LockWaits implements Sweeper.Task {
   }
 
   private void sweepWaiting(LockWait wait, long nowNanos) {
-    if (wait.phase != LockWait.Phase.WAITING) {
+    if (!wait.isIn(Phase.WAITING)) {
       return;
     }
     if (nowNanos - wait.waitDeadlineNanos >= 0 && timeouts < GrantWaits.STEP_WAITS) {
@@ -482,7 +486,7 @@ final class LockWaits implements Sweeper.Task {
     TicketId ticket = wait.ticket;
     KvView view = parts.views().get();
     check(wait, view);
-    if (wait.phase == LockWait.Phase.WAITING && ticket != null) {
+    if (wait.isIn(Phase.WAITING) && ticket != null) {
       waiting.remove(wait.futureLease(ticket), wait);
       cancel(wait, ticket);
     }

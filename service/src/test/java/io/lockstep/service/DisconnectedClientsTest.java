@@ -3,6 +3,8 @@ package io.lockstep.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.AcquireRequests;
@@ -70,6 +72,36 @@ class DisconnectedClientsTest {
         .filter(ConfirmWaiter.class::isInstance)
         .map(command -> ((ConfirmWaiter) command).connected())
         .toList();
+  }
+
+  @Test
+  void releaseOfAnUndeliveredGrantFromTheTimeoutIsRepeatedAfterAFailure() {
+    Answers answers = new Answers();
+    LockAcquire acquire = node.acquire("l", 2_000, false);
+    LockWait wait =
+        node.coordinator.acquire(
+            new Request("t", null, acquire), acquire, node.time.in(7_000), answers);
+    node.commit();
+    node.time.advance(2_050);
+    release();
+    node.commit();
+    assertInstanceOf(Result.LockGranted.class, answers.applied().result());
+
+    wait.undelivered(answers.only());
+    node.time.advance(100);
+    node.fail(new Outcome.Overloaded());
+    node.time.advance(1_000);
+    node.commit();
+
+    assertNull(lock().holder());
+  }
+
+  @Test
+  void phaseWithoutItsFieldsBreaksAnInvariant() {
+    LockWait unqueued = enqueue(null, new Answers());
+    assertThrows(AssertionError.class, () -> unqueued.enter(LockWait.Phase.WAITING));
+    LockWait unanswered = enqueue(null, new Answers());
+    assertThrows(AssertionError.class, () -> unanswered.enter(LockWait.Phase.DONE));
   }
 
   /** Advances the clock and cluster time together, and commits proposals every 20 ms. */

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One request with all its attempts. Its timeout counts from its creation. */
+/**
+ * One request with all its attempts. Its timeout counts from its creation. A call runs once, on one
+ * thread, and makes one attempt at a time.
+ */
 final class Call {
   private static final long MILLISECOND = 1_000_000;
 
@@ -34,22 +37,53 @@ final class Call {
   private final Api api;
   private final Request request;
   private final Clock clock;
-  private final long share;
-  private final long timeoutEnd;
-  private final long outageEnd;
   private final Map<String, String> headers;
   private final Failures failures = new Failures();
   private final Authentication authentication;
   private final ClusterGuard clusters;
+
+  /** The time for one attempt, without the wait for a grant. */
+  private final long share;
+
+  /** The ends of the timeout, of the outage that the call tolerates, and of its wait. */
+  private final long timeoutEnd;
+
+  private final long outageEnd;
   private final long waitEnd;
+
+  /**
+   * When the call fails. It moves only while {@link #maybeApplied} is false, so that a retry comes
+   * while the cluster still has the stored answer.
+   */
   private volatile long end;
+
+  /** The route of the present attempt. After an attempt, the one that the attempt used. */
   private Route route;
+
+  /** Whether the call waits for new credentials after a 401, as a wait or a watch does. */
   private boolean patient;
+
+  private boolean started;
+
+  /** Whether an attempt has begun. Each later one asks only for the rest of the wait. */
   private boolean retrying;
+
+  /** The refusals by a limit on the rate. Each doubles the jitter of the next pause. */
   private int rateRefusals;
+
+  /**
+   * Whether the cluster may have applied an attempt. It never becomes false again. From then on,
+   * only a stored answer can report "not applied" for a write, and see {@link #mayRepeat}.
+   */
   private boolean maybeApplied;
+
+  /** Whether an interrupt ends the call. Set before the call starts. */
   private boolean interruptible = true;
+
+  /** Whether the latest attempt failed because this process could not open a socket. */
   private boolean lacksSocket;
+
+  /** Never becomes false again. The present attempt may still finish. */
   private volatile boolean cancelled;
 
   Call(Api api, Request request) {
@@ -81,6 +115,12 @@ final class Call {
     long left = timeoutEnd - now;
     left = request.retry == Retry.KEYED ? Math.min(left, KEYED_MAX) : left;
     return now + Math.max(left, outageEnd - now);
+  }
+
+  private void moveEnd() {
+    if (!maybeApplied) {
+      end = nextEnd();
+    }
   }
 
   /** Makes the call, and continues it after an interrupt, which stays set. */
@@ -151,6 +191,8 @@ final class Call {
   }
 
   private <T> T run(Reader<T> reader) throws InterruptedException {
+    assert !started : "a call runs once";
+    started = true;
     long start = System.nanoTime();
     boolean interrupted = false;
     try {
@@ -164,6 +206,10 @@ final class Call {
           interrupted = true;
         }
       }
+    } catch (LockstepException e) {
+      assert outcome() != Outcome.UNKNOWN || e.outcome() != Outcome.NOT_APPLIED || isStored(e)
+          : "a failure denies no attempt that may be applied: " + e;
+      throw e;
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -189,7 +235,7 @@ final class Call {
           throw failure();
         }
         api.counters.failedAttempts.increment();
-        if (lacksSocket) {
+        if (lacksSocket && mayRepeat()) {
           break; // The node is not at fault, and renewals have their connection to it.
         }
         if (isRenewal) {
@@ -197,7 +243,7 @@ final class Call {
         }
         api.leader.forget(route);
         route = api.routes.failOver(route, failures.reason(route));
-        if (maybeApplied && (request.retry == Retry.NEVER || request.retry == Retry.AT_MOST_ONCE)) {
+        if (!mayRepeat()) {
           throw failure();
         }
       }
@@ -206,6 +252,11 @@ final class Call {
       }
       pause(Math.min(backoff(round), timeLeft()));
     }
+  }
+
+  /** Whether another attempt is safe: a request without a key must not take effect twice. */
+  private boolean mayRepeat() {
+    return !maybeApplied || (request.retry != Retry.NEVER && request.retry != Retry.AT_MOST_ONCE);
   }
 
   /** Returns the pause after a round. A long one leaves time for a last round. */
@@ -239,16 +290,16 @@ final class Call {
         return attempt(used, reader);
       } catch (LockstepException problem) {
         if (problem.response().isEmpty()) {
-          throw problem;
+          throw outcome() == Outcome.UNKNOWN ? Failures.withOutcome(problem, outcome()) : problem;
         }
         maybeApplied |= problem.outcome() == Outcome.UNKNOWN;
-        if (problem.status() == 401 && authentication.replaceRefused(patient)) {
+        if (problem.status() == 401 && mayRepeat() && authentication.replaceRefused(patient)) {
           continue;
         } else if (!isTemporary(problem)) {
           throw refusal(problem);
         }
         failures.add(route, problem);
-        if (!problem.code().equals(Failures.RATE_LIMITED)) {
+        if (!problem.code().equals(Failures.RATE_LIMITED) || !mayRepeat()) {
           return null;
         }
         awaitRate(problem);
@@ -259,6 +310,7 @@ final class Call {
   /** Returns null if no complete response arrived, and throws the problem of an error response. */
   private <T> @Nullable T attempt(Credentials.Used used, Reader<T> reader)
       throws InterruptedException {
+    assert mayRepeat() : "a request that may be applied is not repeated without a key";
     Attempt attempt = new Attempt(api, route, share, this::timeLeft);
     long began = System.nanoTime();
     int moves = api.mover.moves();
@@ -314,9 +366,7 @@ final class Call {
 
   /** Checks that the call may make another attempt, and returns the credentials for it. */
   private Credentials.Used prepare() throws InterruptedException {
-    if (!maybeApplied) {
-      end = nextEnd();
-    }
+    moveEnd();
     if (!isStopped() && Thread.interrupted()) {
       throw new InterruptedException();
     } else if (timeLeft() <= 0) {
@@ -341,9 +391,7 @@ final class Call {
   private void awaitRate(LockstepException problem) throws InterruptedException {
     long spread = ThreadLocalRandom.current().nextLong(10L << Math.min(rateRefusals++, 6));
     long pause = (problem.problem().number("retry_after_ms", 0) + spread) * MILLISECOND;
-    if (!maybeApplied) {
-      end = nextEnd();
-    }
+    moveEnd();
     // An attempt without time for its response would turn a refusal into an unknown outcome.
     if (timeLeft() <= pause + Math.min(pause, 1000 * MILLISECOND)) {
       throw failure();
@@ -392,13 +440,13 @@ final class Call {
   private LockstepException refusal(LockstepException problem) {
     served(route);
     Guard.reportRefusal(request.guardedGrants, problem);
-    boolean stored =
-        request.retry == Retry.KEYED
-            && STORED_REFUSALS.contains(problem.status())
-            && !clusters.spansClusters();
-    return stored || problem.outcome() == Outcome.APPLIED
+    return (isStored(problem) && !clusters.spansClusters()) || problem.outcome() == Outcome.APPLIED
         ? problem
         : Failures.withOutcome(problem, outcome());
+  }
+
+  private boolean isStored(LockstepException problem) {
+    return request.retry == Retry.KEYED && STORED_REFUSALS.contains(problem.status());
   }
 
   private LockstepException failure() {

@@ -187,6 +187,24 @@ class RetriesTest {
   }
 
   @Test
+  void writeWithoutKeyIsNotRepeatedAfterARefusalWithAnUnknownOutcome() {
+    first.script = _ -> Reply.problem(429, "rate-limited", "unknown");
+
+    assertEquals(Outcome.UNKNOWN, failure(write().retry(Retry.AT_MOST_ONCE)).outcome());
+    assertEquals(1, first.seen.size());
+    assertEquals(List.of(), second.seen);
+  }
+
+  @Test
+  void secondRunOfACallBreaksAnInvariant() throws InterruptedException {
+    first.script = _ -> Reply.ok("{}");
+    Call call = new Call(api, Request.get("/v1/kv/a"));
+    call.response();
+
+    assertThrows(AssertionError.class, call::response);
+  }
+
+  @Test
   void stalledBodyTimesOutAndTheNextNodeResponds() {
     first.script = _ -> new Reply(200, "{", false);
 
