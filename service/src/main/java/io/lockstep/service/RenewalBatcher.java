@@ -27,9 +27,9 @@ import java.util.function.Supplier;
  * those entries have an outcome, for at most {@code renewalWindowMillis}. All waiting renewals then
  * share one entry. A renewal never waits if its lease might expire meanwhile.
  *
- * <p>Thousands of quiet clients renew too rarely to meet in this way. So under such a {@link
- * RenewalLoad}, renewals that come at their normal time wait for the whole window. Any other
- * renewal takes the waiting ones with it.
+ * <p>With thousands of mostly idle clients, few renewals arrive while an entry is in flight. So
+ * when {@link RenewalLoad} reports a high rate, renewals that come at their normal time wait for
+ * the whole window. Any other renewal ends that wait for the whole batch.
  */
 final class RenewalBatcher {
   /** Requests share an entry up to this total size. A larger request has an entry of its own. */
@@ -113,11 +113,11 @@ final class RenewalBatcher {
     if (count + more > options.renewalsMax() || bytes + moreBytes > BATCH_BYTES_MAX) {
       flush();
     }
-    load.arrived(clock.nanoTime());
+    load.recordArrival(clock.nanoTime());
     waitsForWindow =
         (batch.isEmpty() || waitsForWindow)
             && load.isWorthWaiting()
-            && isOfQuietClient(pending.renew());
+            && canWaitForWindow(pending.renew());
     batch.add(pending);
     count += more;
     bytes += moreBytes;
@@ -131,14 +131,14 @@ final class RenewalBatcher {
           windowNanos,
           () -> {
             if (batchNumber == number) {
-              load.waitEnded(clock.nanoTime(), windowNanos);
+              load.recordWindowEnd(clock.nanoTime(), windowNanos);
               flush();
             }
           });
     }
   }
 
-  private boolean isOfQuietClient(Renew renew) {
+  private boolean canWaitForWindow(Renew renew) {
     KvView view = views.get();
     return renew.renewals().size() <= WAITING_RENEWALS_MAX
         && renew.renewals().stream().allMatch(one -> RenewalTimes.isNormal(view, one));

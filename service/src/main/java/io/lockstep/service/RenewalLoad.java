@@ -3,17 +3,19 @@ package io.lockstep.service;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether a renewal should wait for others. That pays if many clients renew independently.
- * It would only slow a client with many leases that sends each renewal after the previous response.
- * Owned by the service loop.
+ * Decides whether a renewal should wait for others to share its log entry. Waiting saves entries if
+ * many clients renew independently. It only slows a client with many leases that sends each renewal
+ * after the previous response. Owned by the service loop.
  */
 final class RenewalLoad {
   static final int PER_SECOND_MIN = 100;
 
-  /** A short pause of a member or of the network also ends the arrivals, but not in each wait. */
-  private static final int SILENT_WAITS_MAX = 3;
+  /** A short stall of a node or the network can cause one idle window, but rarely this many. */
+  private static final int IDLE_WINDOWS_MAX = 3;
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The time for which renewals skip the wait after too many idle windows. */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private long secondBeganNanos;
@@ -21,14 +23,14 @@ final class RenewalLoad {
   private int inLastSecond;
   private long lastArrivalNanos;
   private long pausedUntilNanos;
-  private int silentWaits;
+  private int idleWindows;
 
   RenewalLoad(long nowNanos) {
     secondBeganNanos = nowNanos;
     pausedUntilNanos = nowNanos;
   }
 
-  void arrived(long nowNanos) {
+  void recordArrival(long nowNanos) {
     long elapsed = nowNanos - secondBeganNanos;
     if (elapsed >= SECOND_NANOS) {
       inLastSecond = elapsed < 2 * SECOND_NANOS ? inThisSecond : 0;
@@ -44,11 +46,14 @@ final class RenewalLoad {
     return inLastSecond >= PER_SECOND_MIN && lastArrivalNanos - pausedUntilNanos >= 0;
   }
 
-  /** If nothing arrives in the second half of each wait, the clients wait for the responses. */
-  void waitEnded(long nowNanos, long waitNanos) {
-    boolean isSilent = nowNanos - lastArrivalNanos > waitNanos / 2;
-    silentWaits = isSilent ? Math.min(silentWaits + 1, SILENT_WAITS_MAX) : 0;
-    if (silentWaits == SILENT_WAITS_MAX) {
+  /**
+   * Records the end of a batch's window. A window is idle if no renewal arrived in its second half.
+   * Several idle windows in a row show that the clients wait for responses, so the waiting pauses.
+   */
+  void recordWindowEnd(long nowNanos, long windowNanos) {
+    boolean isIdle = nowNanos - lastArrivalNanos > windowNanos / 2;
+    idleWindows = isIdle ? Math.min(idleWindows + 1, IDLE_WINDOWS_MAX) : 0;
+    if (idleWindows == IDLE_WINDOWS_MAX) {
       pausedUntilNanos = nowNanos + PAUSE_NANOS;
     }
   }

@@ -14,24 +14,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells from the state whether a renewal is early, at its normal time, or late. */
 final class RenewalTimes {
-  /** A lease with more time left can spare the wait for other renewals. */
-  private static final long SPARE_MILLIS = 5_000;
+  /** A renewal may wait for others only if its lease has more time left than this. */
+  private static final long TIME_LEFT_MIN_MILLIS = 5_000;
 
   /** Clients renew after a third of the TTL. Before a tenth, they probably renew in a loop. */
-  private static final int EARLY_SHARE = 10;
+  private static final int EARLY_TTL_DIVISOR = 10;
 
   private RenewalTimes() {}
 
-  /** Whether a renewal is neither early nor short of time, as that of a quiet client. */
+  /** Whether a renewal comes neither early nor close to the expiry. */
   static boolean isNormal(KvView view, Renewal renewal) {
     if (renewal instanceof Renewal.OfSession renewed) {
       // A node renews the sessions of its clients, and never in a loop.
-      return view.sessionMillisLeft(renewed.session()) > SPARE_MILLIS;
+      return view.sessionMillisLeft(renewed.session()) > TIME_LEFT_MIN_MILLIS;
     }
     LeaseView lease = leaseOf(view, renewal);
     return lease != null
-        && lease.expiresInMillis() > SPARE_MILLIS
-        && lease.ttlMillis() - lease.expiresInMillis() >= lease.ttlMillis() / EARLY_SHARE;
+        && lease.expiresInMillis() > TIME_LEFT_MIN_MILLIS
+        && lease.ttlMillis() - lease.expiresInMillis() >= lease.ttlMillis() / EARLY_TTL_DIVISOR;
   }
 
   /** Whether the renewed lease, session or ticket ends within {@code millis}. */

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares new connections for requests. With TLS, this takes a handshake. During the handshake, a
- * connection does not count towards the limits on connections. The same limits apply to the open
- * handshakes, to bound their memory, but there a new one replaces the oldest. Owned by the loop.
+ * connection does not count towards the limits on connections. The same limits apply separately to
+ * the open handshakes, to bound their memory. At such a limit, a new handshake replaces the oldest.
+ * Owned by the loop.
  */
 public final class Handshakes {
   /** Not a valid request: the HTTP decoder rejects it, and the client gets an error response. */

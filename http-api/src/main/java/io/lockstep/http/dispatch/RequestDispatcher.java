@@ -82,7 +82,7 @@ public final class RequestDispatcher {
     this.preparation = preparation;
     this.handshakes = new Handshakes(loop, parts.tls());
     AccessControl access = parts.access();
-    loop.handshakes().holdFleetWhile(parts::isStarting);
+    loop.handshakes().deferBurstsWhile(parts::isStarting);
     if (access != null) {
       loop.onSweep(nowNanos -> recheck(access));
     }

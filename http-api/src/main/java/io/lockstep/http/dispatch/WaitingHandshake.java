@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the first bytes of a TLS client until the {@link HandshakeQueue} lets its handshake begin.
- * The socket is still read, so that the loop notices a client that gives up.
+ * The loop keeps reading the socket, so that it notices a client that gives up.
  */
 final class WaitingHandshake extends ByteToMessageDecoder {
   private final HttpLoop loop;
@@ -37,7 +37,9 @@ final class WaitingHandshake extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    if (entry != null && context.channel().isOpen() && !queue.mayHold(entry, in.readableBytes())) {
+    if (entry != null
+        && context.channel().isOpen()
+        && !queue.mayBuffer(entry, in.readableBytes())) {
       in.skipBytes(in.readableBytes());
       var _ = context.close();
     }

@@ -15,28 +15,31 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The TLS handshakes that wait for computation, on all ports of one loop. A handshake holds one of
- * a few places only while a worker computes a step for it, and never while it waits for its client.
- * Further steps go before new handshakes. So established connections go first, and a handshake that
- * has begun ends soon. Owned by the loop.
+ * The TLS handshakes that wait for a worker thread, on all ports of one loop. The workers get at
+ * most {@link #STEPS_MAX} handshake steps at a time, which leaves processor time for established
+ * connections. A handshake that waits for its client does not count. The steps of running
+ * handshakes go before new handshakes, so a handshake that has begun ends soon. Owned by the loop.
  */
 public final class HandshakeQueue {
-  /** Enough to keep a worker busy between two turns of the loop. */
+  /** This many steps keep a worker busy between two turns of the loop. */
   static final int STEPS_MAX = 8;
 
-  /** An address has this many handshakes in the common line, so its flood delays others little. */
+  /** Limits each address in the shared queue, so that a flood from one delays others little. */
   static final int PER_ADDRESS_MAX = 32;
 
   /** After this wait, a client may give up before its handshake and its request have ended. */
   static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** More waiting clients than this are a fleet, and not probes or operators. */
-  static final int FEW = 16;
+  /** The number of clients that counts as a burst. Health probes and operators stay below it. */
+  static final int BURST_SIZE = 16;
 
-  /** The node is overloaded if {@link #FEW} clients give up within this time. */
+  /** The node is overloaded if {@link #BURST_SIZE} clients give up within this time. */
   private static final long OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** A start that takes longer waits for other members, and leaves the processors idle. */
+  /**
+   * Limits how long a starting node defers handshakes. After this time the node only waits for
+   * other members, and its processors are idle.
+   */
   public static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
   /** A client sends only its hello before it gets a response, and that has about 2 KiB. */
@@ -50,7 +53,8 @@ public final class HandshakeQueue {
   /** One handshake, from its first bytes until it begins. */
   public record Entry(String address, Runnable begin, long sinceNanos) {}
 
-  private record Address(Set<Entry> admitted, Waiting others) {}
+  /** The handshakes of one address: those in the shared queue, and those that wait to enter it. */
+  private record Address(Set<Entry> admitted, Waiting overflow) {}
 
   private final LongSupplier nanoTime;
   private final long createdNanos;
@@ -60,8 +64,8 @@ public final class HandshakeQueue {
   private final Deque<Runnable> waitingSteps = new ArrayDeque<>();
   private BooleanSupplier isStarting = () -> false;
 
-  private final LastFew arrivals = new LastFew();
-  private final LastFew abandoned = new LastFew();
+  private final RecentEvents arrivals = new RecentEvents();
+  private final RecentEvents abandoned = new RecentEvents();
 
   /** The bytes above the usual size, for each handshake that has any. */
   private final Map<Entry, Integer> excess = new HashMap<>();
@@ -77,10 +81,10 @@ public final class HandshakeQueue {
   }
 
   /**
-   * Lets a fleet wait while the node starts. Its handshakes would delay the start, and the node
+   * Defers a burst of handshakes while the node starts. They would delay the start, and the node
    * would then close their connections.
    */
-  public void holdFleetWhile(BooleanSupplier starting) {
+  public void deferBurstsWhile(BooleanSupplier starting) {
     isStarting = starting;
   }
 
@@ -89,14 +93,14 @@ public final class HandshakeQueue {
     Entry entry = new Entry(address, begin, nanoTime.getAsLong());
     Address from =
         addresses.computeIfAbsent(address, _ -> new Address(new HashSet<>(), new Waiting()));
-    from.others.entries.add(entry);
+    from.overflow.entries.add(entry);
     arrivals.add(entry.sinceNanos);
     admitNext(from);
     return entry;
   }
 
-  /** Records that a waiting client has sent this much. Returns whether the loop may keep it. */
-  public boolean mayHold(Entry entry, int bytes) {
+  /** Records how many bytes a waiting client has sent. Returns whether they fit the limits. */
+  public boolean mayBuffer(Entry entry, int bytes) {
     if (bytes <= USUAL_HELLO_BYTES) {
       return true;
     }
@@ -114,7 +118,7 @@ public final class HandshakeQueue {
   /** Forgets a client that has gone. Returns whether its handshake was still waiting to begin. */
   public boolean remove(Entry entry) {
     Address from = addresses.get(entry.address);
-    if (from == null || !(from.others.entries.remove(entry) || admitted.entries.remove(entry))) {
+    if (from == null || !(from.overflow.entries.remove(entry) || admitted.entries.remove(entry))) {
       return false;
     }
     abandoned.add(nanoTime.getAsLong());
@@ -133,8 +137,8 @@ public final class HandshakeQueue {
   }
 
   private void admitNext(Address from) {
-    if (from.admitted.size() < PER_ADDRESS_MAX && !from.others.entries.isEmpty()) {
-      Entry next = from.others.take(nanoTime.getAsLong());
+    if (from.admitted.size() < PER_ADDRESS_MAX && !from.overflow.entries.isEmpty()) {
+      Entry next = from.overflow.take(nanoTime.getAsLong());
       from.admitted.add(next);
       admitted.entries.add(next);
       schedule();
@@ -142,8 +146,8 @@ public final class HandshakeQueue {
   }
 
   /**
-   * Runs {@code submit} when a place is free. It must pass one step to the workers, and the place
-   * is taken until {@link #stepEnded}.
+   * Runs {@code submit} when the workers have fewer than {@link #STEPS_MAX} steps. It must pass one
+   * step to them, which counts until {@link #stepEnded}.
    */
   public void addStep(Runnable submit) {
     if (steps < STEPS_MAX && waitingSteps.isEmpty()) {
@@ -161,15 +165,16 @@ public final class HandshakeQueue {
 
   private boolean mayAdvance() {
     return steps < STEPS_MAX
-        && (!waitingSteps.isEmpty() || !admitted.entries.isEmpty() && !holdsFleet());
+        && (!waitingSteps.isEmpty() || !admitted.entries.isEmpty() && !defersBurst());
   }
 
-  private boolean holdsFleet() {
+  private boolean defersBurst() {
     long now = nanoTime.getAsLong();
     int waiting = admitted.entries.size();
     // A single client that polls has only one handshake at a time.
-    boolean isFleet = waiting > FEW || waiting > 1 && arrivals.areAfter(now - LATE_NANOS);
-    return isFleet && now - createdNanos < START_NANOS_MAX && isStarting.getAsBoolean();
+    boolean isBurst =
+        waiting > BURST_SIZE || waiting > 1 && arrivals.hasBurstSince(now - LATE_NANOS);
+    return isBurst && now - createdNanos < START_NANOS_MAX && isStarting.getAsBoolean();
   }
 
   /** The loop also calls this periodically, because no event reports the end of a start. */
@@ -200,34 +205,34 @@ public final class HandshakeQueue {
   }
 
   /**
-   * In a lasting overload, the order of arrival would serve only clients that are about to give up.
-   * So the newest client gets three of four places while many clients give up. A burst that all
-   * clients outlast keeps its order, which gives the shortest maximum wait.
+   * A queue of handshakes. In a lasting overload, the order of arrival would serve only clients
+   * that are about to give up. So while many clients give up, the queue takes the newest client
+   * three times out of four. Otherwise it takes the oldest, which gives the shortest maximum wait.
    */
   private final class Waiting {
     final SequencedSet<Entry> entries = new LinkedHashSet<>();
     private long taken;
 
     Entry take(long nowNanos) {
-      boolean manyGiveUp = abandoned.areAfter(nowNanos - OVERLOAD_NANOS);
+      boolean manyGiveUp = abandoned.hasBurstSince(nowNanos - OVERLOAD_NANOS);
       boolean isLate = manyGiveUp && nowNanos - entries.getFirst().sinceNanos > LATE_NANOS;
       return ++taken % 4 != 0 && isLate ? entries.removeLast() : entries.removeFirst();
     }
   }
 
-  /** The times of the last {@link #FEW} events of one kind. */
-  private static final class LastFew {
+  /** The times of the last {@link #BURST_SIZE} events of one kind. */
+  private static final class RecentEvents {
     private final Deque<Long> nanos = new ArrayDeque<>();
 
     void add(long nowNanos) {
       nanos.addLast(nowNanos);
-      if (nanos.size() > FEW) {
+      if (nanos.size() > BURST_SIZE) {
         nanos.removeFirst();
       }
     }
 
-    boolean areAfter(long sinceNanos) {
-      return nanos.size() == FEW && nanos.getFirst() - sinceNanos > 0;
+    boolean hasBurstSince(long sinceNanos) {
+      return nanos.size() == BURST_SIZE && nanos.getFirst() - sinceNanos > 0;
     }
   }
 }

@@ -60,27 +60,27 @@ class HandshakeQueueTest {
   void largeHellosShareALimitThatUsualOnesPass() {
     int largest = HandshakeQueue.HELLO_BYTES_MAX;
     HandshakeQueue.Entry oversized = add(0);
-    assertFalse(queue.mayHold(oversized, largest + 1));
+    assertFalse(queue.mayBuffer(oversized, largest + 1));
     queue.remove(oversized);
 
     int fitting = HandshakeQueue.EXCESS_BYTES_MAX / (largest - HandshakeQueue.USUAL_HELLO_BYTES);
     List<HandshakeQueue.Entry> large =
         IntStream.rangeClosed(1, fitting).mapToObj(this::add).toList();
     large.forEach(
-        one -> assertTrue(queue.mayHold(one, largest - 1) && queue.mayHold(one, largest)));
+        one -> assertTrue(queue.mayBuffer(one, largest - 1) && queue.mayBuffer(one, largest)));
     HandshakeQueue.Entry last = add(-1);
-    assertFalse(queue.mayHold(last, largest));
-    assertTrue(queue.mayHold(add(-2), HandshakeQueue.USUAL_HELLO_BYTES));
+    assertFalse(queue.mayBuffer(last, largest));
+    assertTrue(queue.mayBuffer(add(-2), HandshakeQueue.USUAL_HELLO_BYTES));
 
     queue.remove(large.getFirst());
-    assertTrue(queue.mayHold(last, largest));
+    assertTrue(queue.mayBuffer(last, largest));
   }
 
   @Test
   void lastingOverloadPrefersTheNewestButDoesNotStarveTheOldest() {
     IntStream.range(0, 100).forEach(this::add);
     now += HandshakeQueue.LATE_NANOS + 1;
-    IntStream.range(0, HandshakeQueue.FEW).forEach(i -> queue.remove(add(100 + i)));
+    IntStream.range(0, HandshakeQueue.BURST_SIZE).forEach(i -> queue.remove(add(100 + i)));
     turns.remove().run();
     assertEquals(List.of(99, 98, 97, 0), begun.subList(0, 4));
   }
@@ -96,10 +96,10 @@ class HandshakeQueueTest {
 
   @Test
   void startingNodeServesAProbeButHoldsAFleetForALimitedTime() {
-    queue.holdFleetWhile(() -> true);
+    queue.deferBurstsWhile(() -> true);
     add(0);
     turns.remove().run();
-    IntStream.rangeClosed(1, HandshakeQueue.FEW + 1).forEach(this::add);
+    IntStream.rangeClosed(1, HandshakeQueue.BURST_SIZE + 1).forEach(this::add);
     turns.remove().run();
     assertEquals(List.of(0), begun);
     now += HandshakeQueue.START_NANOS_MAX;
@@ -139,7 +139,7 @@ class HandshakeQueueTest {
   @Test
   void helloLeavesTheLimitOnMemoryWhenItsHandshakeBegins() {
     for (int client = 0; client < 1_000; client++) {
-      assertTrue(queue.mayHold(queue.add("proxy", () -> {}), HandshakeQueue.HELLO_BYTES_MAX));
+      assertTrue(queue.mayBuffer(queue.add("proxy", () -> {}), HandshakeQueue.HELLO_BYTES_MAX));
       runTurns();
     }
   }

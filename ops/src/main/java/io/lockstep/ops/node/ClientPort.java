@@ -146,7 +146,7 @@ final class ClientPort {
       }
       listen(http, coordinator, metrics, checks);
       for (HttpLoop loop : http.loops()) { // A second wait could outlast a liveness probe.
-        loop.context().runOnContext(_ -> loop.handshakes().holdFleetWhile(() -> false));
+        loop.context().runOnContext(_ -> loop.handshakes().deferBurstsWhile(() -> false));
       }
     }
     return http;
