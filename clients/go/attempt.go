@@ -69,7 +69,7 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 	response = &Response{sentAt: c.now(), abort: abort}
 	began, moves := time.Now(), c.mover.moves.Load()
 	if k.isHedge {
-		c.pool.distrust(k, began.Add(-limit/2)) // It needs a connection that has just worked, or a new one.
+		c.pool.closeStale(k, began.Add(-limit/2)) // A hedge needs a connection that has just worked, or a new one.
 	}
 	connection := c.pool.take(k)
 	if err := k.exchange(connection, request, response); err != nil {
@@ -77,17 +77,17 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 			if connection.isOpen() && time.Since(began) > time.Second {
 				c.outage.slowHandshake(k.route, c.now())
 			}
-			c.pool.give(connection) // Its handshake may still succeed.
+			c.pool.giveBack(connection) // Its handshake may still succeed.
 			return nil, err
 		}
 		connection.close()
 		if parent.Err() == nil || k.hasMissedDeadline(parent) {
-			c.pool.distrust(k, began)
+			c.pool.closeStale(k, began)
 		}
 		return nil, err
 	}
 	if response.stream == nil {
-		c.pool.give(connection)
+		c.pool.giveBack(connection)
 	}
 	if !c.cluster.accept(response.Header) {
 		return nil, errReplaced
@@ -99,7 +99,7 @@ func (c *Client) attempt(parent context.Context, k *call, limit, left time.Durat
 		return nil, response.refusal()
 	}
 	if !k.isStream && !k.isProbe && moves == c.mover.moves.Load() {
-		c.routes.prove(k.route)
+		c.routes.setRenewalRoute(k.route)
 	}
 	c.mover.observe(k.route, response.Header)
 	return response, nil

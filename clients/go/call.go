@@ -150,7 +150,7 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 			return nil, k.giveUp(ctx)
 		case !isRefusal || refusal.isOfOneNode():
 			if k.isRenewal {
-				c.routes.disprove(k.route)
+				c.routes.clearRenewalRoute(k.route)
 			}
 			k.route = c.routes.failOver(k.route)
 			moves++

@@ -26,7 +26,7 @@ type connection struct {
 	// pool.mu guards these.
 	idleSince time.Time
 	wasUsed   bool
-	suspect   bool // It has outlived a failure only because renewals need it.
+	suspect   bool // The pool keeps this stale connection for renewals until it has a newer one.
 }
 
 // A socket records how far its connection is.
@@ -80,8 +80,8 @@ func (c *connection) dial(ctx context.Context, network, address string) (net.Con
 		// The node's queue is that long, and the other clients in it still need their grants.
 		c.client.watchesFrom.Store(int64(now + time.Since(s.openedAt)))
 	}
-	if c.client.pool.refresh(c) {
-		c.client.routes.offer(c.route)
+	if c.client.pool.resetIdleTime(c) {
+		c.client.routes.setRenewalRouteIfEmpty(c.route)
 	}
 	return secure, nil
 }

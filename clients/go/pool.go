@@ -7,25 +7,26 @@ import (
 	"time"
 )
 
-// A route keeps this many handshakes whose requests have ended: for a renewal and a watch.
-const lateHandshakesMax = 2
+// A TLS handshake can outlast the request that started it. The pool keeps this many
+// such connections per route: one for a renewal and one for a watch.
+const pendingHandshakesMax = 2
 
-// A node ends a handshake that has waited this long.
+// A node closes a connection whose handshake takes longer than this.
 const handshakeWaitMax = 10 * time.Second
 
-// A pool has the connections without a request. While the client has a lease,
-// the newest one of each route serves only renewals and releases.
+// A pool holds the idle connections. While the client has a lease, the pool
+// reserves the newest connection of each route for renewals and releases.
 type pool struct {
 	client *Client
 	mu     sync.Mutex
 	idle   []*connection // the newest first
 }
 
-func (p *pool) reservesAgainst(k *call) bool { return !k.isUpkeep && p.client.renewer.hasLeases() }
+func (p *pool) mustLeaveReserved(k *call) bool { return !k.isUpkeep && p.client.renewer.hasLeases() }
 
 // take returns an idle connection, or one in its handshake, or a new one.
 func (p *pool) take(k *call) *connection {
-	skip := p.reservesAgainst(k)
+	skip := p.mustLeaveReserved(k)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	found := -1
@@ -34,7 +35,7 @@ func (p *pool) take(k *call) *connection {
 			continue
 		}
 		if !c.isReady() {
-			// Behind a balancer, the handshake may be with a dead machine.
+			// A single endpoint may be a balancer that sent this handshake to a dead node.
 			if !p.client.routes.hasOneEndpoint() {
 				found = i
 			}
@@ -62,30 +63,30 @@ func (p *pool) hasConnection(to route) bool {
 	})
 }
 
-// awaitHandshake waits for a handshake whose request has ended, and returns its route if it succeeds.
-// A node that has just returned serves its queue in order, so a new handshake would end later.
+// awaitHandshake waits for a handshake that an earlier request started, and returns its route.
+// A restarted node serves handshakes in order of arrival, so a new one would finish later.
 func (p *pool) awaitHandshake(ctx context.Context) (route, bool) {
-	var late *connection
+	var pending *connection
 	p.mu.Lock()
 	if i := slices.IndexFunc(p.idle, func(c *connection) bool { return c.isOpen() && !c.wasUsed }); i >= 0 {
-		late = p.idle[i]
+		pending = p.idle[i]
 	}
 	p.mu.Unlock()
 
-	if late == nil {
+	if pending == nil {
 		return route{}, false
 	}
 	select {
 	case <-ctx.Done():
-	case <-late.socket.Load().dialed:
-	case <-time.After(time.Until(late.socket.Load().openedAt.Add(handshakeWaitMax))):
+	case <-pending.socket.Load().dialed:
+	case <-time.After(time.Until(pending.socket.Load().openedAt.Add(handshakeWaitMax))):
 	}
-	return late.route, late.isReady()
+	return pending.route, pending.isReady()
 }
 
-// give takes back a connection that has responded, or has not got its request.
-func (p *pool) give(given *connection) {
-	ready, room := given.isReady(), lateHandshakesMax
+// giveBack returns a connection to the pool after a response, or if it never sent its request.
+func (p *pool) giveBack(given *connection) {
+	ready, room := given.isReady(), pendingHandshakesMax
 	if ready {
 		room = callsMax
 	}
@@ -107,18 +108,20 @@ func (p *pool) give(given *connection) {
 	}
 }
 
-// refresh counts the end of a handshake as a response. It reports whether the connection is idle.
-func (p *pool) refresh(c *connection) bool {
+// resetIdleTime keeps closeStale from closing a connection that has just finished its handshake.
+// It reports whether the connection is in the pool.
+func (p *pool) resetIdleTime(c *connection) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c.idleSince = time.Now()
 	return slices.Contains(p.idle, c)
 }
 
-// distrust closes the connections to the endpoint of a failed call that have
-// not responded since the given time. A balancer may have forgotten them all.
-func (p *pool) distrust(k *call, since time.Time) {
-	reserves, seen := p.reservesAgainst(k), map[route]bool{}
+// closeStale closes the idle connections to the call's endpoint that have not responded since
+// the given time, because a balancer that drops one connection has often dropped them all.
+// If the call must leave the reserved connection, closeStale only marks that one as suspect.
+func (p *pool) closeStale(k *call, since time.Time) {
+	reserves, seen := p.mustLeaveReserved(k), map[route]bool{}
 	p.discard(func(c *connection) bool {
 		if c.route.endpoint != k.route.endpoint || !c.isReady() {
 			return false
@@ -144,6 +147,6 @@ func (p *pool) discard(unwanted func(*connection) bool) {
 	})
 	p.mu.Unlock()
 	for _, c := range discarded {
-		c.close() // The last message of TLS can block.
+		c.close() // Sending the TLS close_notify can block, so this runs outside the lock.
 	}
 }

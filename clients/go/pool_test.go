@@ -69,7 +69,7 @@ func TestHandshakeOutlastsItsRequestAndServesTheNext(t *testing.T) {
 	}, func(http.ResponseWriter, *http.Request) {})
 	first := &call{Request: Request{Method: "GET", Path: "/v1/any"}}
 	_, err := c.send(ctx, first)
-	c.pool.distrust(first, time.Now())
+	c.pool.closeStale(first, time.Now())
 	close(admitted)
 	wantError(t, err, context.Canceled)
 	bodyOf(t, c)

@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	// Timers stop during a suspension, so the renewer reads the clock at this interval.
+	// Timers stop while the machine sleeps, so the renewer reads the clock at this interval.
 	tick      = 100 * time.Millisecond
 	bulkMax   = 10_000
 	bulkPause = time.Minute
 )
 
 // A renewer renews all leases and grants of a client, in bulk if several are due.
-// Its timer runs only while there are any, and never waits for the network.
+// Its timer runs only while the client has a lease, and never waits for the network.
 type renewer struct {
 	client        *Client
 	bulkAllowedAt atomic.Int64
@@ -64,7 +64,7 @@ func (r *renewer) hasLeases() bool {
 	return len(r.keepers) > 0
 }
 
-// isIdle keeps the usual tick cheap.
+// isIdle reports whether a tick has nothing to do. It saves most ticks a copy of the keepers.
 func (r *renewer) isIdle(now time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -85,6 +85,7 @@ func (r *renewer) tick() {
 	r.mu.Lock()
 	keepers := slices.Collect(maps.Keys(r.keepers))
 	r.mu.Unlock()
+	// A stopping node closes the connection after a renewal. Renew at the next node at once.
 	if s := r.socket.Load(); s != nil && s.closed.Load() && r.socket.CompareAndSwap(s, nil) {
 		for _, k := range keepers {
 			k.hurry(now)
@@ -108,7 +109,8 @@ func (r *renewer) tick() {
 	for batch := range slices.Chunk(due, size) {
 		go r.renew(batch, false)
 	}
-	// Without bulk renewal, many hedges would take the slots of the renewals.
+	// A hedge is a second request beside an unanswered renewal. Send at most one per tick,
+	// because many would use up the concurrent requests that renewals need.
 	if len(unanswered) > 0 && len(unanswered) <= size {
 		go r.renew(unanswered, true)
 	}
@@ -124,7 +126,7 @@ func (r *renewer) renew(batch []*keeper, isHedge bool) {
 	k.record(renewed.expiry, err, isHedge)
 }
 
-// call uses a third of the remaining time, so that time is left for other nodes.
+// call limits a renewal to a third of the shortest time to expiry, to leave time for other nodes.
 func (r *renewer) call(request Request, batch []*keeper, isHedge bool) *call {
 	limit, now := r.client.config.Timeout, r.client.now()
 	for _, k := range batch {
@@ -140,15 +142,16 @@ type bulkResult struct {
 	GrantsHeld     int  `json:"grants_held"`
 }
 
-// confirms also checks the grant, because its lease can outlive a forced release.
+// confirms reports whether the result renews the lease and shows that its grant still exists.
+// A lease can outlive its grant, as after a forced release.
 func (b bulkResult) confirms(k *keeper) bool {
 	return b.ExpiresIn > 0 && (!k.hasGrant || b.Lost != nil && len(b.Lost) == 0 && !b.LostIncomplete && b.GrantsHeld == 1)
 }
 
-// renewInBulk leaves all that the response does not confirm to single renewals.
+// renewInBulk falls back to a single renewal for each lease that the response does not confirm.
 func (r *renewer) renewInBulk(batch []*keeper, isHedge bool) {
 	results, sentAt, err := r.sendBulk(batch, isHedge)
-	// The user may lack the permission for leases, or a proxy may not pass the route.
+	// The user may lack the permission for leases, or a proxy may block this path.
 	refused := err != nil && isSettled(err) && details(err).Code != "cancelled" || details(err).Code == "bad-response"
 	// Below cluster level 3, the renewal of a lease says nothing about its grants.
 	if refused || slices.ContainsFunc(results, func(b bulkResult) bool { return b.ExpiresIn > 0 && b.Lost == nil }) {

@@ -37,8 +37,9 @@ func (r route) String() string {
 	return r.url.String() + " at " + r.address
 }
 
-// known replaces a missing or outdated address. It needs routes.mu.
-func (r route) known() route {
+// updated replaces a missing or outdated address with the endpoint's first one.
+// The caller holds routes.mu.
+func (r route) updated() route {
 	if len(r.addresses) > 0 && !slices.Contains(r.addresses, r.address) {
 		r.address = r.addresses[0]
 	}
@@ -47,11 +48,11 @@ func (r route) known() route {
 
 // routes is the ring of all addresses. Calls stay with one until it fails.
 type routes struct {
-	config    config.Config
-	endpoints []*endpoint
-	mu        sync.Mutex
-	current   route
-	proven    route // has responded last, so it has a connection for renewals; or is empty
+	config       config.Config
+	endpoints    []*endpoint
+	mu           sync.Mutex
+	current      route
+	renewalRoute route // the route that responded last and so has an open connection; may be empty
 }
 
 func newRoutes(urls []*url.URL, settings config.Config) *routes {
@@ -70,27 +71,27 @@ func newRoutes(urls []*url.URL, settings config.Config) *routes {
 	return r
 }
 
-// first returns the route on which a call begins. Renewals stay with their
-// connection until another route has responded, or they fail themselves.
+// first returns the route on which a call begins. Renewals keep their route
+// until another route responds or a renewal fails.
 func (r *routes) first(isRenewal bool) route {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if isRenewal && r.proven.endpoint != nil {
-		return r.proven
+	if isRenewal && r.renewalRoute.endpoint != nil {
+		return r.renewalRoute
 	}
 	return r.current
 }
 
-func (r *routes) prove(to route) {
+func (r *routes) setRenewalRoute(to route) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.proven = to
+	r.renewalRoute = to
 }
 
 func (r *routes) moveTo(to route) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.current, r.proven = to, to
+	r.current, r.renewalRoute = to, to
 }
 
 // except returns the other routes that have an address.
@@ -107,20 +108,21 @@ func (r *routes) except(one route) (others []route) {
 	return others
 }
 
-// offer gives a route with an idle connection to renewals that have none.
-func (r *routes) offer(to route) {
+// setRenewalRouteIfEmpty lets renewals without a route use a connection that has just opened.
+func (r *routes) setRenewalRouteIfEmpty(to route) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.proven.endpoint == nil {
-		r.proven = to
+	if r.renewalRoute.endpoint == nil {
+		r.renewalRoute = to
 	}
 }
 
-func (r *routes) disprove(failed route) {
+// clearRenewalRoute makes renewals use the current route if their own route has failed.
+func (r *routes) clearRenewalRoute(failed route) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.proven.endpoint != nil && r.proven.known() == failed.known() {
-		r.proven = route{}
+	if r.renewalRoute.endpoint != nil && r.renewalRoute.updated() == failed.updated() {
+		r.renewalRoute = route{}
 	}
 }
 
@@ -141,7 +143,7 @@ func (r *routes) count() (n int) {
 func (r *routes) resolve(ctx context.Context, to route) (route, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	// A failover needs the other names, and DNS may be down by then.
+	// Look up every endpoint now, because DNS may be down when a failover needs one.
 	for _, e := range r.endpoints {
 		r.refresh(e, addressAgeMax)
 	}
@@ -158,7 +160,7 @@ func (r *routes) resolve(ctx context.Context, to route) (route, error) {
 	if to.addresses == nil {
 		return to, errors.New("the look-up gave no address")
 	}
-	return to.known(), nil
+	return to.updated(), nil
 }
 
 // failOver returns the next route. All calls move to it, unless they have already left this one.
@@ -170,13 +172,13 @@ func (r *routes) failOver(failed route) route {
 	if i := slices.Index(failed.addresses, failed.address) + 1; i > 0 && i < len(failed.addresses) {
 		next = route{failed.endpoint, failed.addresses[i]}
 	}
-	if r.current.known() == failed.known() {
+	if r.current.updated() == failed.updated() {
 		r.current = next
 	}
 	return next
 }
 
-// refresh starts a look-up if the last one is too old. It needs r.mu.
+// refresh starts a look-up if the last one is too old. The caller holds r.mu.
 func (r *routes) refresh(e *endpoint, maxAge time.Duration) {
 	if e.lookUp != nil || e.lookedUpAt != 0 && r.config.Now()-e.lookedUpAt < maxAge {
 		return
@@ -189,7 +191,7 @@ func (r *routes) refresh(e *endpoint, maxAge time.Duration) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		if err == nil && len(found) > 0 {
-			// DNS may rotate its answers. The ring keeps its order, so that a round reaches them all.
+			// DNS may rotate its answers. A stable order lets a failover reach every address.
 			e.addresses = slices.DeleteFunc(e.addresses, func(a string) bool { return !slices.Contains(found, a) })
 			for _, address := range found {
 				if !slices.Contains(e.addresses, address) {

@@ -80,7 +80,7 @@ func (s *stream) connect(ctx context.Context) error {
 		s.cluster = url.Values{"cluster": {id}, "epoch": {epoch}}
 	}
 	if err = s.read(ctx, response); err == nil && ctx.Err() == nil && !s.hasMoved() {
-		s.client.pool.distrust(k, time.Now())
+		s.client.pool.closeStale(k, time.Now())
 		s.client.routes.failOver(k.route)
 	}
 	return err

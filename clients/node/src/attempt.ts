@@ -78,13 +78,13 @@ export class Attempt {
     }
     if (!isSuccess(raw)) throw readRefusal(status, headers, body.toString());
     if (!message.stream && !message.isProbe && moves === transport.mover.moves)
-      transport.routes.proven = route;
+      transport.routes.renewalRoute = route;
     transport.mover.observe(route, headers);
     const json = () => parseJson(body.toString());
     return { status, headers, body, json, raw, route, sentAt: this.sentAt ?? -Infinity };
   }
 
-  get #leavesReserve(): boolean {
+  get #mustLeaveReserved(): boolean {
     return !this.message.isUpkeep && this.transport.renewer.hasLeases;
   }
 
@@ -92,7 +92,7 @@ export class Attempt {
     const { signal, stream, waitMs } = this.message;
     const { pool } = this.transport;
     const began = performance.now();
-    const connection = pool.take(this.route, this.#leavesReserve);
+    const connection = pool.take(this.route, this.#mustLeaveReserved);
     const request = this.#open(connection);
     const response = new Promise<http.IncomingMessage>((resolve, reject) => {
       request.on("response", resolve).on("error", reject);
@@ -106,11 +106,11 @@ export class Attempt {
         return [raw, Buffer.alloc(0)];
       }
       const body = await readBody(raw);
-      pool.give(connection);
+      pool.giveBack(connection);
       return [raw, body];
     } catch (error) {
       if (this.sentAt !== undefined && (!signal?.aborted || (!waitMs && hasTimedOut(signal))))
-        pool.distrust(this.route, performance.now() - began, this.#leavesReserve);
+        pool.closeStale(this.route, performance.now() - began, this.#mustLeaveReserved);
       throw (request.socket as TLSSocket | null)?.authorizationError
         ? new Untrusted(messageOf(error))
         : error;

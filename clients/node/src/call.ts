@@ -85,10 +85,10 @@ export class Call {
       if (request.waitMs) return await this.#runWithKey();
       const slots = request.purpose === "upkeep" ? transport.upkeep : transport.calls;
       if (!(await slots.take(this.#timeoutMs, this.#message))) this.#giveUp();
-      this.#route = (request.renewal && transport.routes.proven) ?? transport.routes.current;
+      this.#route = (request.renewal && transport.routes.renewalRoute) ?? transport.routes.current;
       // A hedge needs a connection that has just worked, or a new one.
       if (request.renewal === "hedge")
-        transport.pool.distrust(this.#route, this.#timeoutMs / 2, false);
+        transport.pool.closeStale(this.#route, this.#timeoutMs / 2, false);
       return await this.#runWithKey().finally(() => slots.give());
     } finally {
       scope.end();
@@ -159,7 +159,7 @@ export class Call {
     this.#failures.set(describeRoute(route), error);
     this.#lastRefusal = refusal ?? this.#lastRefusal;
     if (!refusal || isOfOneNode(refusal)) {
-      if (this.request.renewal) routes.disprove(route);
+      if (this.request.renewal) routes.clearRenewalRoute(route);
       this.#route = routes.failOver(route);
       if (++this.#moves % routes.count) return 0;
       if (this.#trustsNoNode) this.#giveUp();

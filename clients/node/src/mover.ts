@@ -52,7 +52,7 @@ export class Mover {
       const attempt = new Attempt(transport, probe, route, PROBE_LIMIT_MS, Infinity);
       const { headers } = await attempt.run().catch(() => ({ headers: undefined }));
       if (nodes.includes(headers?.["lockstep-node"]) && headers?.["lockstep-cluster"] === cluster) {
-        transport.routes.current = transport.routes.proven = route;
+        transport.routes.current = transport.routes.renewalRoute = route;
         transport.pool.keepOnly(route);
         this.#allowedAt = transport.now() + PAUSE_MS;
         this.moves++;

@@ -10,18 +10,18 @@ const SESSIONS_MAX = 100;
 // The timeout closes idle sockets, which do not keep the process alive.
 const AGENT = { keepAlive: true, timeout: 30_000, maxCachedSessions: 0 };
 
-/** A session keeps the certificate with which it began. */
+/** A resumed TLS session keeps its old certificate, so new files need new sessions. */
 interface Tls {
   files: Credentials["tls"];
   sessions: Map<string, Buffer>;
 }
 
-/** Has an agent of its own, because an agent cannot reserve one of its sockets. */
+/** Each connection has its own agent, because an agent cannot reserve one of its sockets. */
 export class Connection {
   readonly key: string;
   readonly secure: boolean;
   idleSince = 0;
-  /** It has outlived a failure only because renewals need it. */
+  /** The pool keeps this stale connection for renewals until it has a newer one. */
   suspect = false;
   readonly #agent: http.Agent;
   #socket: Socket | undefined;
@@ -58,7 +58,7 @@ export class Connection {
     return request.on("socket", (socket) => this.#adopt(socket));
   }
 
-  /** Whether the socket is real. A tool such as nock connects its own only after the request. */
+  /** Whether the agent opened the socket. A mock such as nock connects only after the request. */
   owns(socket: Socket): boolean {
     return Object.values(this.#agent.sockets).some((sockets) => sockets?.includes(socket));
   }
@@ -76,13 +76,13 @@ export class Connection {
         sessions.set(this.key, session);
       })
       .on("error", ({ code }: NodeJS.ErrnoException) => {
-        if (code) sessions.delete(this.key); // The client's own timeout says nothing against it.
+        if (code) sessions.delete(this.key); // The client's own timeout has no code.
       });
   }
 }
 
 /**
- * The connections without a request. With `reserves`, a call leaves the newest one of each route
+ * The idle connections. With `mustLeaveReserved`, a call leaves the newest connection of each route
  * to renewals and releases.
  */
 export class Pool {
@@ -93,18 +93,18 @@ export class Pool {
 
   constructor(private readonly credentials: Credentials) {}
 
-  take(route: Route, reserves: boolean): Connection {
+  take(route: Route, mustLeaveReserved: boolean): Connection {
     const files = this.credentials.tls;
     if (files !== this.#tls.files) this.#tls = { files, sessions: new Map() };
     this.#discard(({ isOpen, tls }) => !isOpen || tls !== this.#tls);
-    const found = this.#idleAt(describeRoute(route))[reserves ? 1 : 0];
+    const found = this.#idleAt(describeRoute(route))[mustLeaveReserved ? 1 : 0];
     if (!found) return new Connection(route, this.#tls);
     this.#idle.splice(this.#idle.indexOf(found), 1);
     return found;
   }
 
   /** Takes back a connection that has responded. */
-  give(given: Connection): void {
+  giveBack(given: Connection): void {
     if (this.#closed || !given.isOpen || this.#idleAt(given.key).length >= IDLE_MAX) {
       given.close();
       return;
@@ -116,15 +116,17 @@ export class Pool {
   }
 
   /**
-   * Closes the connections to the endpoint that have not responded in the last `ms`. A balancer
-   * may have forgotten them all.
+   * Closes the idle connections to the endpoint that have not responded in the last `ms`, because a
+   * balancer that drops one connection has often dropped them all.
    */
-  distrust({ endpoint }: Route, ms: number, reserves: boolean): void {
+  closeStale({ endpoint }: Route, ms: number, mustLeaveReserved: boolean): void {
     this.#discard(({ isOpen }) => !isOpen);
     this.#discard((connection) => {
       if (connection.route.endpoint !== endpoint) return false;
       connection.suspect ||= connection.idleSince <= performance.now() - ms;
-      return connection.suspect && !(reserves && connection === this.#idleAt(connection.key)[0]);
+      return (
+        connection.suspect && !(mustLeaveReserved && connection === this.#idleAt(connection.key)[0])
+      );
     });
   }
 

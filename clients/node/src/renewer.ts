@@ -6,7 +6,7 @@ import { readLease, toLease, type LeaseBody } from "./lease.js";
 import { onAbort } from "./signals.js";
 import type { Transport } from "./transport.js";
 
-/** Timers stop during a suspension, so the renewer reads the clock at this interval. */
+/** Timers stop while the machine sleeps, so the renewer reads the clock at this interval. */
 const TICK_MS = 100;
 const BULK_MAX = 10_000;
 const BULK_PAUSE_MS = 60_000;
@@ -28,7 +28,7 @@ interface BulkResult extends LeaseBody {
 /** Renews all leases and grants of a client from one timer, in bulk if several are due. */
 export class Renewer {
   readonly #keepers = new Set<Keeper>();
-  /** These keep the process alive, through the timer. */
+  /** The timer keeps the process alive while this set has a keeper. */
   readonly #foreground = new Set<Keeper>();
   #timer: NodeJS.Timeout | undefined;
   #bulkAllowedAt = -Infinity;
@@ -62,10 +62,10 @@ export class Renewer {
     const early = size > 1 && keepers.some((keeper) => keeper.isDue(now));
     const due = keepers.filter((keeper) => keeper.beginRenewal(now, early));
     while (due.length > 0) void this.#renew(due.splice(0, size), "regular");
-    // Behind a balancer, each new connection can lead to the same dead machine.
+    // A single endpoint may be a balancer that picks a dead node, so hedge unanswered renewals.
     if (this.transport.settings.endpoints.length > 1) return;
     const unanswered = keepers.filter((keeper) => keeper.beginHedge(now));
-    // Without bulk renewal, many hedges would take the slots of the renewals.
+    // Without bulk renewal, many hedges would use up the concurrent requests that renewals need.
     if (unanswered.length <= size) void this.#renew(unanswered, "hedge");
   }
 
@@ -97,12 +97,13 @@ export class Renewer {
         return false;
       });
     } catch (error) {
-      const mayPass = isTemporary(error) || statusOf(error) === 401 || hasCode(error, "cancelled");
-      if (mayPass && !hasCode(error, "bad-response")) {
+      const isRetryable =
+        isTemporary(error) || statusOf(error) === 401 || hasCode(error, "cancelled");
+      if (isRetryable && !hasCode(error, "bad-response")) {
         for (const keeper of batch) keeper.failed(error, role);
         return [];
       }
-      // The user may lack the permission for leases, or a proxy may not pass the route.
+      // The user may lack the permission for leases, or a proxy may block this path.
       this.#pauseBulk();
       return batch;
     }

@@ -20,8 +20,8 @@ export interface Route {
 /** The ring of all addresses. Calls stay with one until it fails. */
 export class Routes {
   current: Route;
-  /** Has responded last, so it has a connection for renewals. Only their own failure clears it. */
-  proven: Route | undefined;
+  /** The route that responded last and so has an open connection. A failed renewal clears it. */
+  renewalRoute: Route | undefined;
   readonly #endpoints: Endpoint[];
 
   constructor(private readonly settings: Settings) {
@@ -40,7 +40,7 @@ export class Routes {
 
   /** Gives the route an address. It waits for a look-up only if it has never had one. */
   async resolve(route: Route, limitMs: number, waiting: Waiting): Promise<Route> {
-    // A failover needs the other names, and DNS may be down by then.
+    // Look up every endpoint now, because DNS may be down when a failover needs one.
     for (const endpoint of this.#endpoints) this.#refresh(endpoint, ADDRESS_AGE_MAX_MS);
     if (!addressOf(route)) {
       this.#refresh(route.endpoint, 0);
@@ -67,8 +67,8 @@ export class Routes {
       .filter((other) => !isSame(one, other));
   }
 
-  disprove(failed: Route): void {
-    if (this.proven && isSame(this.proven, failed)) this.proven = undefined;
+  clearRenewalRoute(failed: Route): void {
+    if (this.renewalRoute && isSame(this.renewalRoute, failed)) this.renewalRoute = undefined;
   }
 
   #at(index: number): Route {
@@ -82,7 +82,7 @@ export class Routes {
 
   async #lookUp(endpoint: Endpoint): Promise<void> {
     const found = await this.settings.lookUp(endpoint.url.hostname).catch(() => endpoint.addresses);
-    // DNS may rotate its answers. The ring keeps its order, so that a round reaches them all.
+    // DNS may rotate its answers. A stable order lets a failover reach every address.
     const kept = endpoint.addresses.filter((address) => found.includes(address));
     endpoint.addresses = [...new Set([...kept, ...found])];
     endpoint.lookedUpAt = this.settings.now();

@@ -47,10 +47,10 @@ export class Stream {
         } catch (error) {
           const status = statusOf(error);
           // A node may still count the previous connection, and a new token may arrive.
-          const mayPass =
+          const isRetryable =
             this.#origin && (status === 429 || (status === 401 && settings.credentials.renewable));
           if (status === 410 && this.after !== undefined) yield* this.#reset();
-          else if (!isTemporary(error) && !mayPass) throw error;
+          else if (!isTemporary(error) && !isRetryable) throw error;
           else if (!warned) settings.warn(`The watch ${this.path} goes on. ${messageOf(error)}`);
           warned = true;
           await sleep(outage.pause(settings.now()), scope);
@@ -83,7 +83,7 @@ export class Stream {
       answer.raw.destroy();
     }
     if (signal.aborted || this.#hasMoved) return;
-    transport.pool.distrust(answer.route, 0, transport.renewer.hasLeases);
+    transport.pool.closeStale(answer.route, 0, transport.renewer.hasLeases);
     transport.routes.failOver(answer.route);
   }
 

@@ -185,7 +185,7 @@ class ForeignResponsesTest(LeasesTestCase):
             client = self.connect([node_url(), server.url])
             routes = client._api.routes
             grant = client.lock(self.name, ttl=TTL)
-            routes.current = routes.proven = routes.all()[1]
+            routes.current = routes.renewal_route = routes.all()[1]
             self.jumped += 0.5 * TTL
             wait_until(lambda grant=grant: grant.remaining > 0.6 * TTL)
             routes.current = routes.all()[1]

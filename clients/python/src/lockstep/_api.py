@@ -61,8 +61,8 @@ class Api(Transport):
         found = self._ask(route, lambda connection, _: connection.header("Lockstep-Node"))
         if found is None or found[1] not in nodes:
             return False
-        self.routes.current = self.routes.proven = found[0]
-        self.leader.leave()
+        self.routes.current = self.routes.renewal_route = found[0]
+        self.leader.record_move()
         self.connections.get().discard_idle(keep=found[0])
         return True
 

@@ -86,7 +86,7 @@ class Attempt:
             connection.close(discard_unsent=True)
             has_responded = isinstance(error, ForeignResponseError | ReplacedClusterError)
             if isinstance(error, NetworkError) and not has_responded:
-                pool.distrust_idle(now, request.purpose)
+                pool.close_stale(now, request.purpose)
             raise
         if result is not connection:
             pool.give_back(connection)

@@ -58,8 +58,8 @@ class Call:
         if request.needs_key:
             self._end = min(self._end, now + _KEYED_CALL_MAX)
         leader = transport.leader.get() if request.needs_leader else None
-        proven = transport.routes.proven if request.purpose == "renewal" else None
-        self._route = leader or proven or transport.routes.current
+        renewal_route = transport.routes.renewal_route if request.purpose == "renewal" else None
+        self._route = leader or renewal_route or transport.routes.current
         self._moves = transport.mover.moves
         self._round: set[Route] = set()
         self._rounds = self._rate_refusals = 0
@@ -94,7 +94,7 @@ class Call:
             else:
                 self._served(attempt.credentials)
                 if not self._request.is_stream and self._moves == self._transport.mover.moves:
-                    self._transport.routes.proven = self._route
+                    self._transport.routes.renewal_route = self._route
                 if self._request.method != "GET":
                     self._transport.written_at = self._clock()
                 return result
@@ -178,7 +178,7 @@ class Call:
             self._route = self._transport.routes.after(failed)
         else:
             if self._request.purpose == "renewal":
-                self._transport.routes.disprove(failed)
+                self._transport.routes.clear_renewal_route(failed)
             self._route = self._transport.fail_over(failed, reason)
         if self._route in self._round:
             if set(self._failures.values()) == {UNTRUSTED}:

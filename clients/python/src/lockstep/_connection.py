@@ -149,13 +149,13 @@ class ConnectionPool:
 
     Attributes:
         open_socket: creates every socket, for an address family.
-        keeps_last: returns whether the last idle connection of a route is only for renewals and
-            releases.
+        has_leases: returns whether the client has a lease. The pool then reserves the newest idle
+            connection of each route for renewals and releases.
     """
 
     def __init__(self) -> None:
         self.open_socket: Callable[[int], socket.socket] = socket.socket
-        self.keeps_last: Callable[[], bool] = lambda: False
+        self.has_leases: Callable[[], bool] = lambda: False
         self._sockets = Sockets(lambda family: self.open_socket(family))
         self._idle: dict[Route, deque[Connection]] = {}
         self._closed = False
@@ -171,7 +171,7 @@ class ConnectionPool:
         self, route: Route, tls: ssl.SSLContext | None, deadline: Deadline, purpose: Purpose
     ) -> Connection:
         """A connection that was opened with other certificates is not used again."""
-        kept = 1 if self._reserves_against(purpose) else 0
+        kept = 1 if self._must_leave_reserved(purpose) else 0
         while connection := self._pop(route, kept):
             if connection.tls is tls and connection.is_reusable():
                 return connection
@@ -200,13 +200,13 @@ class ConnectionPool:
         self._closed = True
         self.discard_idle()
 
-    def distrust_idle(self, since: float, failed: Purpose) -> None:
+    def close_stale(self, since: float, failed: Purpose) -> None:
         """Closes the connections that have not responded since this monotonic time.
 
-        A NAT or balancer that has forgotten one connection has probably forgotten them all. A
-        failed call spares those of the renewals.
+        A NAT or balancer that drops one connection has probably dropped them all. If the failed
+        request must leave the reserved connections, this only marks them as suspect.
         """
-        spares_last = self._reserves_against(failed)
+        spares_last = self._must_leave_reserved(failed)
         for idle in self._idle.copy().values():
             for position, connection in enumerate(reversed(idle.copy())):
                 if connection.idle_since > since:
@@ -221,8 +221,8 @@ class ConnectionPool:
             while connection := self._pop(route):
                 connection.close()
 
-    def _reserves_against(self, purpose: Purpose) -> bool:
-        return purpose in ("call", "cleanup") and self.keeps_last()
+    def _must_leave_reserved(self, purpose: Purpose) -> bool:
+        return purpose in ("call", "cleanup") and self.has_leases()
 
     def _pop(self, route: Route, kept: int = 0) -> Connection | None:
         idle = self._idle.get(route)

@@ -10,20 +10,21 @@ from ._routes import Route, Routes
 
 _WRITES_BEFORE_SEARCH = 16
 _SEARCH_INTERVAL = 10.0
-# A client whose writes are further apart stays with the node to which it was sent.
-_QUIET_GAP = 1.0
+# After a move, a longer gap between writes resets the count of forwarded writes.
+# So a client that rarely writes stays with its new node.
+_WRITE_GAP_MAX = 1.0
 
 
 class LeaderRoute:
     """Reads the headers Lockstep-Node and Lockstep-Leader of all responses."""
 
     def __init__(
-        self, routes: Routes, clock: Clock, ask: Callable[[Route], tuple[Route, str] | None]
+        self, routes: Routes, clock: Clock, probe: Callable[[Route], tuple[Route, str] | None]
     ) -> None:
-        """`ask` returns the route with its address and the name of its node, if that leads."""
+        """`probe` returns the resolved route and its node's name if that node is the leader."""
         self._routes = routes
         self._clock = clock
-        self._ask = ask
+        self._probe = probe
         self._lock = PerProcess(threading.RLock)
         self._leader: tuple[Route, str] | None = None
         self._forwarded_writes = 0
@@ -38,19 +39,19 @@ class LeaderRoute:
         if not node or not leader:
             return
         known = self._leader
-        # A balancer can lead to another node than it did in the search.
+        # The leader may have changed, or a balancer may now pick another node for this route.
         if known and (leader != known[1] or (route == known[0] and node != leader)):
             self._leader = None
         if is_write:
             before, self._written_at = self._written_at, self._clock()
-            if self._has_moved and self._written_at - before > _QUIET_GAP:
+            if self._has_moved and self._written_at - before > _WRITE_GAP_MAX:
                 self._forwarded_writes = 0
             self._forwarded_writes = 0 if node == leader else self._forwarded_writes + 1
             if self._forwarded_writes >= _WRITES_BEFORE_SEARCH:
                 self._start_search(route)
 
-    def leave(self) -> None:
-        """A crowded node has sent the client to another one."""
+    def record_move(self) -> None:
+        """Forgets the leader's route, because a crowded node has sent the client elsewhere."""
         self._leader, self._has_moved = None, True
 
     def failed(self, route: Route) -> bool:
@@ -72,6 +73,6 @@ class LeaderRoute:
 
     def _search(self, routes: list[Route]) -> None:
         for route in routes:
-            if leader := self._ask(route):
+            if leader := self._probe(route):
                 self._leader = leader
                 return

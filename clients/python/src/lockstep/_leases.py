@@ -106,7 +106,7 @@ class Leases:
             try:
                 cleaner.acquiring[call] = threading.get_ident()
                 self.api.check_open()
-                self.api.connections.get().keeps_last = parts.holds_anything
+                self.api.connections.get().has_leases = parts.holds_anything
                 parts.reserve.ensure()
                 parts.stand_in.ensure()
                 return take(cleanups)

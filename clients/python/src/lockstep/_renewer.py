@@ -30,7 +30,7 @@ class Renewal:
     """How to renew one lease or grant.
 
     Attributes:
-        request: renews it alone. With `after_close`, closing the client does not affect it.
+        request: the single renewal. With `after_close`, renewals go on after the client closes.
         checks_grant: the lease can outlive its grant, so a renewal must confirm the grant.
         ends_at_loss: the lease counts as lost when a renewal reports any lost grant.
     """
@@ -51,7 +51,7 @@ class _Entry:
 
 
 class Renewer:
-    """The reserve's ticks check the deadlines, and never wait for the network.
+    """Renews leases. `Reserve` calls `tick`, which checks the deadlines without any network I/O.
 
     Threads that do nothing else send the renewals, in bulk if several are due.
     """
@@ -69,9 +69,10 @@ class Renewer:
             self.close()
 
     def watch(self, timer: LeaseTimer, holder: object) -> None:
-        """The reference has no callback, because one could swallow the exception of a signal."""
+        """Makes `tick` warn if the program drops `holder` while the timer is live."""
         if entry := self._renewals.get(timer):
             entry.place = current_scope().place or calling_place()
+            # A weakref callback could swallow an exception that a signal handler raises.
             entry.holder = weakref.ref(holder)
 
     def close(self) -> None:
@@ -91,7 +92,7 @@ class Renewer:
         return bool(self._renewals)
 
     def tick(self) -> None:
-        # The clock comes first, so that all entries that are due by then share a request.
+        # Read the clock before the entries, so that all that are due by then share a request.
         now, live = self._api.clock(), []
         for entry in self.entries():
             if self._is_live(entry):
@@ -99,7 +100,7 @@ class Renewer:
             elif not _is_releasing(entry):
                 self._renewals.pop(entry.timer, None)
         self._start_renewals(live, now)
-        # Behind a balancer, each new connection can lead to the same dead machine.
+        # A single endpoint may be a balancer that picks a dead node, so hedge unanswered renewals.
         if len(self._api.settings.endpoints) == 1:
             self._start_hedge(live, now)
 
@@ -107,7 +108,7 @@ class Renewer:
         return list(self._renewals.copy().values())
 
     def _is_live(self, entry: _Entry) -> bool:
-        # In this order, a grant that is released and then dropped causes no warning.
+        # Check the holder before the timer, so that a released and dropped grant logs no warning.
         is_unreachable = entry.holder is not None and entry.holder() is None
         if not entry.timer.is_live():
             return False
@@ -136,9 +137,9 @@ class Renewer:
         is_single = len(batch) == 1
         request = batch[0].renewal.request if is_single else _bulk_request(batch)
         with contextlib.suppress(Exception):
-            # It needs a connection that has just worked, or a new one.
+            # A hedge needs a connection that has just worked, or a new one.
             since = time.monotonic() - min(entry.timer.remaining() for entry in batch) / 6
-            self._api.connections.get().distrust_idle(since, "renewal")
+            self._api.connections.get().close_stale(since, "renewal")
             response = self._send(replace(request, single_attempt=True), batch)
             results = [response.body] if is_single else response.body["results"]
             for entry, result in zip(batch, results, strict=True):
@@ -191,7 +192,7 @@ class Renewer:
             _record(entry, response)
         else:
             if "lost" not in result:
-                # Below level 3, the renewal of a lease says nothing about its grants.
+                # Below cluster level 3, the renewal of a lease says nothing about its grants.
                 self._bulk_allowed_at = self._api.clock() + _BULK_PAUSE
             self._start([entry])
 
@@ -225,6 +226,6 @@ def _confirms_grant(result: Json) -> bool:
 
 
 def _is_releasing(entry: _Entry) -> bool:
-    """A release needs the spare socket, and the clean-up if it fails."""
+    """Returns whether a release is under way. It needs the spare socket, and maybe a clean-up."""
     is_released = entry.timer.state() is GrantState.RELEASED
     return is_released and entry.cleanup.timer is entry.timer and entry.cleanup.needs_start()

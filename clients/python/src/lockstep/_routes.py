@@ -32,8 +32,8 @@ class Routes:
     """The routes of a client, in a ring. Calls begin at `current`.
 
     Attributes:
-        proven: has responded last, so it has a connection for renewals. Only their own failure
-            clears it.
+        renewal_route: the route that responded last and so has an open connection. A failed
+            renewal clears it.
     """
 
     def __init__(self, endpoints: tuple[Endpoint, ...], log: Log) -> None:
@@ -45,9 +45,9 @@ class Routes:
             for e in endpoints
             if e not in self._literals
         }
-        self._left: tuple[Route, str] | None = None
+        self._unreported: tuple[Route, str] | None = None
         self.current = Route(endpoints[0])
-        self.proven: Route | None = None
+        self.renewal_route: Route | None = None
 
     def count(self) -> int:
         return sum(len(self._addresses(endpoint)) or 1 for endpoint in self._endpoints)
@@ -61,11 +61,11 @@ class Routes:
         ]
 
     def is_same(self, first: Route, second: Route) -> bool:
-        return self._known(first) == self._known(second)
+        return self._updated(first) == self._updated(second)
 
     def resolve(self, route: Route, deadline: Deadline) -> Route:
         """Returns the route with an address, or raises NetworkError."""
-        # A failover needs the addresses of the other names, and DNS may be down by then.
+        # Look up every endpoint now, because DNS may be down when a failover needs one.
         for name in self._names.values():
             if name.value is None:
                 name.refresh(_AGE_MAX)
@@ -73,7 +73,7 @@ class Routes:
             if cached.lacks_thread:
                 raise NetworkError("no thread can start for the look-up")
             raise NetworkError("unknown host" if cached.error else "the look-up timed out")
-        return self._known(route)
+        return self._updated(route)
 
     def fail_over(self, failed: Route, reason: str) -> Route:
         """Returns the next route. All calls move to it, unless they have already left this one."""
@@ -82,28 +82,28 @@ class Routes:
         following = self.after(failed)
         if self.is_same(self.current, failed):
             self.current = following
-            self._left = self._left or (failed, reason)
+            self._unreported = self._unreported or (failed, reason)
         return following
 
-    def disprove(self, failed: Route) -> None:
-        if (proven := self.proven) and self.is_same(proven, failed):
-            self.proven = None
+    def clear_renewal_route(self, failed: Route) -> None:
+        if (route := self.renewal_route) and self.is_same(route, failed):
+            self.renewal_route = None
 
     def succeeded(self, route: Route) -> None:
-        """Logs a change only now, because an outage makes the calls go round and round."""
-        if (left := self._left) and route == self._known(self.current):
-            self._left = None
-            if self._known(left[0]) != route:
-                self._log.info("The client now uses %s, because %s failed (%s).", route, *left)
+        """Logs a change of the route when the new one works, so that an outage causes one line."""
+        if (failure := self._unreported) and route == self._updated(self.current):
+            self._unreported = None
+            if self._updated(failure[0]) != route:
+                self._log.info("The client now uses %s, because %s failed (%s).", route, *failure)
 
     def after(self, route: Route) -> Route:
         addresses = self._addresses(route.endpoint)
         if route.address and route.address in addresses[:-1]:
             return Route(route.endpoint, addresses[addresses.index(route.address) + 1])
         index = self._endpoints.index(route.endpoint) + 1
-        return self._known(Route(self._endpoints[index % len(self._endpoints)]))
+        return self._updated(Route(self._endpoints[index % len(self._endpoints)]))
 
-    def _known(self, route: Route) -> Route:
+    def _updated(self, route: Route) -> Route:
         """Replaces a missing or outdated address by the first one of the name."""
         addresses = self._addresses(route.endpoint)
         if addresses and route.address not in addresses:
@@ -118,7 +118,7 @@ class Routes:
         found = [Address(family, location) for family, _, _, _, location in results]
         if not found:
             raise OSError("the name has no address")
-        # DNS may rotate its answers. The ring keeps its order, so that a round reaches them all.
+        # DNS may rotate its answers. A stable order lets a failover reach every address.
         kept = [address for address in self._addresses(endpoint) if address in found]
         return list(dict.fromkeys(kept + found))
 

@@ -115,7 +115,7 @@ class Stream(ABC, Generic[E]):
             if frame is None or "event" not in frame:
                 raise NetworkError(BROKEN)  # An intermediary has put its own text in the stream.
         except NetworkError as error:
-            self._api.connections.get().distrust_idle(time.monotonic(), "call")
+            self._api.connections.get().close_stale(time.monotonic(), "call")
             self._leave_node(str(error))
             self._pause()
             return []

@@ -239,7 +239,7 @@ final class Call {
           break; // The node is not at fault, and renewals have their connection to it.
         }
         if (isRenewal) {
-          api.routes.disprove(route);
+          api.routes.clearRenewalRoute(route);
         }
         api.leader.forget(route);
         route = api.routes.failOver(route, failures.reason(route));
@@ -332,7 +332,7 @@ final class Call {
       T result = reader.read(stream, attempt.sentAt());
       served(attempt.route());
       if (result instanceof Response && moves == api.mover.moves()) {
-        api.routes.prove(attempt.route());
+        api.routes.setRenewalRoute(attempt.route());
       }
       api.mover.observe(stream);
       return result;
@@ -343,7 +343,7 @@ final class Call {
       if (e instanceof SocketTimeoutException
           || (attempt.wasSent()
               && !(e instanceof ForeignResponse || e instanceof ClusterGuard.Replaced))) {
-        api.connections.distrustIdle(began, request.purpose);
+        api.connections.closeStale(began, request.purpose);
       }
       return null;
     } catch (InterruptedException e) {

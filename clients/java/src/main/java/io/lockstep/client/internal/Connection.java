@@ -51,7 +51,7 @@ final class Connection {
   /** The {@link System#nanoTime} of its last return to the pool. */
   volatile long idleSince;
 
-  /** It has outlived a failure only because renewals need it. */
+  /** The pool keeps this stale connection for renewals until it has a newer one. */
   volatile boolean suspect;
 
   private final SocketChannel channel;

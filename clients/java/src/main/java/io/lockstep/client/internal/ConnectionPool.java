@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of a client. Their number has no limit, so a renewal never waits for one. While
- * the client has a lease, the last idle one of a route serves only renewals and releases.
+ * the client has a lease, the pool reserves the newest idle connection of each route for renewals
+ * and releases.
  *
- * <p>While any is open, a thread closes those that have passed their deadline: a socket's own
- * timeout would cover neither a write nor a response that arrives byte by byte.
+ * <p>While any connection is open, a thread closes those that have passed their deadline: a
+ * socket's own timeout would cover neither a write nor a response that arrives byte by byte.
  */
 final class ConnectionPool {
   /** Nodes close an idle connection after 75 s, and many balancers after 60 s. */
@@ -37,7 +38,7 @@ final class ConnectionPool {
   private final ReentrantLock starting = new ReentrantLock();
   private final Sockets sockets;
   private final Workers timeouts;
-  private volatile boolean keepsOne;
+  private volatile boolean hasLeases;
   private volatile boolean closed;
 
   ConnectionPool(Sockets sockets, Workers timeouts) {
@@ -45,9 +46,8 @@ final class ConnectionPool {
     this.timeouts = timeouts;
   }
 
-  /** Sets whether the client has a lease to renew. */
-  void keepOne(boolean keep) {
-    keepsOne = keep;
+  void setHasLeases(boolean hasLeases) {
+    this.hasLeases = hasLeases;
   }
 
   /**
@@ -59,7 +59,7 @@ final class ConnectionPool {
   Connection take(
       Route route, @Nullable SSLContext tls, Sockets.Purpose purpose, long connectBy, long readyBy)
       throws IOException, InterruptedException {
-    Connection reused = takeIdle(route, tls, reservesAgainst(purpose), readyBy);
+    Connection reused = takeIdle(route, tls, mustLeaveReserved(purpose), readyBy);
     if (reused != null) {
       return reused;
     }
@@ -70,6 +70,7 @@ final class ConnectionPool {
       if (purpose != Sockets.Purpose.CLEANUP) {
         throw e;
       }
+      // A clean-up that gets no socket may take the reserved connection, as a release does.
       return take(route, tls, Sockets.Purpose.RELEASE, connectBy, readyBy);
     }
     connection.closeAt(connectBy);
@@ -88,8 +89,8 @@ final class ConnectionPool {
     }
   }
 
-  private boolean reservesAgainst(Sockets.Purpose purpose) {
-    return keepsOne && (purpose == Sockets.Purpose.CALL || purpose == Sockets.Purpose.CLEANUP);
+  private boolean mustLeaveReserved(Sockets.Purpose purpose) {
+    return hasLeases && (purpose == Sockets.Purpose.CALL || purpose == Sockets.Purpose.CLEANUP);
   }
 
   /** Returns whether a thread checks the deadlines. */
@@ -111,15 +112,15 @@ final class ConnectionPool {
       if (purpose != Sockets.Purpose.RENEWAL) {
         throw e;
       }
-      closeIdle(); // Connections to other nodes have files.
+      closeIdle(); // Frees the file descriptors of the idle connections to other nodes.
       return sockets.open(purpose);
     }
   }
 
-  @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // Only remove tells which thread won.
+  @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // Threads race to remove a connection.
   private @Nullable Connection takeIdle(
-      Route route, @Nullable SSLContext tls, boolean leaveOne, long deadline) {
-    boolean skip = leaveOne;
+      Route route, @Nullable SSLContext tls, boolean leaveReserved, long deadline) {
+    boolean skip = leaveReserved;
     for (Connection connection : idle) {
       if (!connection.route.equals(route)) {
         continue;
@@ -148,7 +149,7 @@ final class ConnectionPool {
         if (other.suspect) {
           closeIfIdle(other);
         }
-        break; // Only the first one of a route can be suspect.
+        break; // closeStale marks only the newest connection of a route as suspect.
       }
     }
     idle.addFirst(connection);
@@ -159,13 +160,14 @@ final class ConnectionPool {
 
   /**
    * Closes the idle connections to all endpoints, unless they have responded since this {@link
-   * System#nanoTime}. A balancer or NAT that has forgotten one connection has usually forgotten
-   * all, and each of them would cost an attempt. A failed call spares those of the renewals.
+   * System#nanoTime}. A balancer or NAT that drops one connection has usually dropped all, and each
+   * would cost an attempt. If the failed request must leave the reserved connections, this only
+   * marks them as suspect.
    */
-  void distrustIdle(long since, Sockets.Purpose failed) {
+  void closeStale(long since, Sockets.Purpose failed) {
     Set<Route> seen = new HashSet<>();
     for (Connection connection : idle) {
-      boolean reserved = seen.add(connection.route) && reservesAgainst(failed);
+      boolean reserved = seen.add(connection.route) && mustLeaveReserved(failed);
       if (connection.idleSince - since > 0) {
         continue;
       }

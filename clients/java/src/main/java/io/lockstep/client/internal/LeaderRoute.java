@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the route to the cluster's leader, which saves each write the way through a follower. The
+ * Finds the route to the cluster's leader, which saves each write the hop through a follower. The
  * search runs in the background, so that a silent endpoint delays no call.
  */
 final class LeaderRoute {
@@ -16,8 +16,11 @@ final class LeaderRoute {
 
   private static final long SEARCH_PAUSE = Duration.ofSeconds(10).toNanos();
 
-  /** A client whose writes are further apart stays with the node to which it was sent. */
-  private static final long QUIET_GAP = Duration.ofSeconds(1).toNanos();
+  /**
+   * After {@link Mover} has moved the client, a longer gap between forwarded writes resets their
+   * count. So a client that rarely writes stays with its new node.
+   */
+  private static final long WRITE_GAP_MAX = Duration.ofSeconds(1).toNanos();
 
   /** A member of a cluster. The endpoints could belong to two clusters with the same node names. */
   private record Member(String cluster, String node) {
@@ -46,7 +49,7 @@ final class LeaderRoute {
     return known == null ? other : known;
   }
 
-  /** Stops using this route for the leader. Another route stays. */
+  /** Forgets the leader's route if it has the same endpoint as the failed route. */
   void forget(Route failed) {
     Route known = route.get();
     if (known != null && known.endpoint() == failed.endpoint()) {
@@ -63,7 +66,7 @@ final class LeaderRoute {
     }
     forget(response.route);
     long now = clock.nanos();
-    if (api.mover.moves() > 0 && now - forwardedAt.getAndSet(now) > QUIET_GAP) {
+    if (api.mover.moves() > 0 && now - forwardedAt.getAndSet(now) > WRITE_GAP_MAX) {
       forwardedWrites.set(0);
     }
     if (forwardedWrites.updateAndGet(count -> Math.min(count + 1, FORWARDED_WRITES_MIN))

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * short intervals, because a timer would miss a suspension of the machine. It never waits for the
  * network: threads that do nothing else send the renewals, in bulk if several are due.
  *
- * <p>The leases of workers and of {@link RunningWork} outlast the client.
+ * <p>The leases of shard workers and of {@link RunningWork} stay alive after the client closes.
  */
 final class Renewer {
   private static final Duration TICK = Duration.ofMillis(50);
@@ -29,7 +29,7 @@ final class Renewer {
   private static final long BULK_PAUSE = Duration.ofMinutes(1).toNanos();
 
   private record Entry(LeaseTimer timer, String lease, @Nullable GrantId grant) {
-    /** A claim ends only with its lease. Other grants can end while their lease is alive. */
+    /** Whether the grant can end before its lease. A run-once claim ends only with its lease. */
     boolean canOutliveGrant() {
       return grant != null && grant.kind() != Kind.ONCE;
     }
@@ -68,7 +68,7 @@ final class Renewer {
     this.bulkAllowedAt = clock.nanos();
   }
 
-  /** Gets all that renewals, listeners and releases need, until the client is closed. */
+  /** Reserves the threads and sockets for renewals, listeners and releases. */
   void reserve() {
     api.requireOpen();
     if (started.compareAndSet(false, true)) {
@@ -87,7 +87,7 @@ final class Renewer {
       timer.onLost(timer.signals, api.counters.lostGrants::increment);
     }
     entries.put(timer, new Entry(timer, lease, grant));
-    api.connections.keepOne(true);
+    api.connections.setHasLeases(true);
     if (api.isClosed()) {
       timer.lose(CLOSED);
     }
@@ -99,7 +99,8 @@ final class Renewer {
   }
 
   /**
-   * The leases of workers, and those in doubt. Work that {@link RunningWork} lacks may use them.
+   * Returns the timers of shard workers and of grants in doubt. The program may run work under them
+   * that {@link RunningWork} does not track.
    */
   List<LeaseTimer> timersAtRisk() {
     return entries.values().stream()
@@ -143,11 +144,11 @@ final class Renewer {
     }
     long now = clock.nanos();
     entries.keySet().removeIf(timer -> !timer.tick(now));
-    api.connections.keepOne(!entries.isEmpty());
+    api.connections.setHasLeases(!entries.isEmpty());
     api.threads.catchUp();
     idle.deleteUnusable(now);
     boolean bulk = now - bulkAllowedAt >= 0;
-    // Behind a balancer, each new connection can lead to the same dead machine.
+    // A single endpoint may be a balancer that picks a dead node, so hedge unanswered renewals.
     if (api.settings().endpoints().size() == 1) {
       List<Entry> unanswered =
           entries.values().stream().filter(e -> e.timer.beginHedge(now)).toList();
@@ -179,7 +180,7 @@ final class Renewer {
     start(List.of(entry), () -> renew(entry));
   }
 
-  /** Each renewal must report its end, or no further one would begin. */
+  /** Reports any exception to the timers, because a timer allows only one renewal at a time. */
   private void start(List<Entry> batch, Runnable renewal) {
     api.threads.renewals.execute(
         () -> {
@@ -244,8 +245,8 @@ final class Renewer {
     if (remaining.isZero()) {
       return;
     }
-    // It needs a connection that has just worked, or a new one.
-    api.connections.distrustIdle(
+    // A hedge needs a connection that has just worked, or a new one.
+    api.connections.closeStale(
         System.nanoTime() - remaining.toNanos() / 6, Sockets.Purpose.RENEWAL);
     boolean single = batch.size() == 1;
     Request request = single ? singleRequest(batch.get(0)) : bulkRequest(batch);
@@ -286,7 +287,7 @@ final class Renewer {
       entry.renewed(result, sentAt);
     } else {
       if (!result.has("lost")) {
-        // Below level 3 the renewal of a lease says nothing about its grants.
+        // Below cluster level 3, the renewal of a lease says nothing about its grants.
         bulkAllowedAt = clock.nanos() + BULK_PAUSE;
       }
       renewSingly(entry);
@@ -300,7 +301,7 @@ final class Renewer {
         && result.number("grants_held", 0) > 0;
   }
 
-  /** Uses a third of the remaining time, so that time is left to try other nodes. */
+  /** Limits a renewal to a third of the time to expiry, to leave time for other nodes. */
   private Response send(Request request, Duration remaining) {
     Duration limit = Collections.min(List.of(remaining.dividedBy(3), api.settings().timeout()));
     return api.call(request.timeout(limit).attemptTimeout(limit));

@@ -190,7 +190,7 @@ final class ResumingWatch implements ApiWatch {
       line = current.readLine(SILENCE_MAX);
     } catch (IOException e) {
       if (!closed) {
-        api.connections.distrustIdle(System.nanoTime(), Sockets.Purpose.CALL);
+        api.connections.closeStale(System.nanoTime(), Sockets.Purpose.CALL);
       }
       line = null;
     }

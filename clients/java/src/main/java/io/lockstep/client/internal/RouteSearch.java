@@ -40,7 +40,7 @@ final class RouteSearch {
       response.readAll();
       return wanted.test(response);
     } catch (IOException | LockstepException e) {
-      return false; // The calls stay with their node.
+      return false; // The search goes on with the next route.
     }
   }
 }

@@ -20,8 +20,8 @@ final class Routes {
   /** The first failure since the current route last responded. */
   private final AtomicReference<@Nullable Failure> unreported = new AtomicReference<>();
 
-  /** Has responded last, so it has a connection for renewals. Only their own failure clears it. */
-  private final AtomicReference<@Nullable Route> proven = new AtomicReference<>();
+  /** The route that responded last and so has an open connection. A failed renewal clears it. */
+  private final AtomicReference<@Nullable Route> renewalRoute = new AtomicReference<>();
 
   private record Failure(Route route, String reason) {}
 
@@ -38,17 +38,17 @@ final class Routes {
   }
 
   Route forRenewal() {
-    Route known = proven.get();
+    Route known = renewalRoute.get();
     return known == null ? current() : known;
   }
 
-  void prove(Route route) {
-    proven.set(route);
+  void setRenewalRoute(Route route) {
+    renewalRoute.set(route);
   }
 
   void moveTo(Route route) {
     current.set(route);
-    proven.set(route);
+    renewalRoute.set(route);
   }
 
   /** Returns a new list of the routes that follow this one. */
@@ -62,10 +62,10 @@ final class Routes {
     return others;
   }
 
-  void disprove(Route failed) {
-    Route known = proven.get();
+  void clearRenewalRoute(Route failed) {
+    Route known = renewalRoute.get();
     if (known != null && known.updated().equals(failed.updated())) {
-      proven.compareAndSet(known, null);
+      renewalRoute.compareAndSet(known, null);
     }
   }
 
@@ -78,7 +78,7 @@ final class Routes {
     }
   }
 
-  /** Returns the number of attempts in one round. */
+  /** Returns the number of routes. An endpoint without a known address counts as one. */
   int count() {
     int count = 0;
     for (Endpoint endpoint : endpoints) {
@@ -89,7 +89,7 @@ final class Routes {
 
   /** Returns the next route. The client moves there, unless another call has moved it already. */
   Route failOver(Route failed, String reason) {
-    // The node may have moved.
+    // The node may have a new address.
     failed.endpoint().refreshIfOlder(ADDRESS_AGE_MIN);
     Route next = after(failed);
     Route present = current.get();
