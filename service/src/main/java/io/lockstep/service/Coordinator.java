@@ -64,7 +64,7 @@ public final class Coordinator {
     this.parts = parts;
     admission = new Admission(options.outstandingMax(), options.outstandingBytesMax());
     Sweeper sweeper = new Sweeper(parts.service(), parts.clock(), options.sweepMillis());
-    forwards = new PendingForwards(parts.transport(), parts.startNumber());
+    forwards = new PendingForwards(parts.transport(), parts.startNumber(), parts.clock()::nanoTime);
     RenewalBatcher renewals = new RenewalBatcher(parts, options, SERVICE_PRINCIPAL);
     reads = new LinearizableReads(parts, sweeper, options);
     accessAnswers = new AccessAnswers(parts.views(), reads);

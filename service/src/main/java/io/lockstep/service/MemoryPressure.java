@@ -27,14 +27,20 @@ final class MemoryPressure {
     this.smallWrites = new AtomicReference<>(new Second(parts.clock().nanoTime(), 0));
   }
 
+  /** Whether pressure keeps such a request out of the log: it is large, and may grow the state. */
+  static boolean isLarge(RequestPriority priority, int bytes) {
+    return bytes > Admission.SMALL_BYTES && priority.growsState();
+  }
+
   /** Whether a request is large, may grow the state, and must not enter the log now. */
   boolean blocksLarge(RequestPriority priority, int bytes) {
-    return bytes > Admission.SMALL_BYTES && priority.growsState() && isHigh();
+    return isLarge(priority, bytes) && isHigh();
   }
 
   /** Whether a request of this node must wait. */
   boolean holds(Submission submission) {
     return blocksLarge(submission.priority, submission.payload.length())
+        || submission.isPausedAt(parts.clock().nanoTime())
         || (isPaced(submission) && present(smallWrites.get()).bytes() >= SMALL_BYTES_PER_SECOND);
   }
 

@@ -4,7 +4,9 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.spi.Transport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,16 +15,21 @@ import org.jspecify.annotations.Nullable;
  * after a definite refusal, or if the transport certainly did not send it. Thread-safe.
  */
 final class PendingForwards {
+  /** In this time a report tells this node of the pressure. */
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private record Sent(NodeId to, Submission submission) {}
 
   private final Transport transport;
   private final long startNumber;
+  private final LongSupplier clock;
   private final AtomicLong ids = new AtomicLong();
   private final ConcurrentHashMap<Long, Sent> pending = new ConcurrentHashMap<>();
 
   private volatile long answeredRevision;
 
-  PendingForwards(Transport transport, long startNumber) {
+  PendingForwards(Transport transport, long startNumber, LongSupplier clock) {
+    this.clock = clock;
     this.transport = transport;
     this.startNumber = startNumber;
   }
@@ -60,8 +67,17 @@ final class PendingForwards {
     }
     switch (message.refusal()) {
       case NO_LEADER, SHUTTING_DOWN, DIVERGED -> submission.allowRetry(RequestRefusal.NO_LEADER);
-      case OVERLOADED, NO_SPACE, TOO_LARGE, NOT_CONFIRMED, NOT_REACHED ->
-          submission.refused(message.refusal());
+      case OVERLOADED -> overloaded(submission);
+      case NO_SPACE, TOO_LARGE, NOT_CONFIRMED, NOT_REACHED -> submission.refused(message.refusal());
+    }
+  }
+
+  /** The leader may know of {@link MemoryPressure} before this node, so a large write waits. */
+  private void overloaded(Submission submission) {
+    if (MemoryPressure.isLarge(submission.priority, submission.payload.length())) {
+      submission.pauseUntil(clock.getAsLong() + PAUSE_NANOS);
+    } else {
+      submission.refused(RequestRefusal.OVERLOADED);
     }
   }
 

@@ -37,6 +37,7 @@ final class Submission extends Proposal implements Sweeper.Task {
   private volatile boolean queued;
 
   private volatile boolean withdrawn;
+  private volatile @Nullable Long pausedUntilNanos;
   private volatile long forwardId;
   private volatile SendWindow.@Nullable Slot slot;
   private volatile RequestRefusal lastRefusal = RequestRefusal.NO_LEADER;
@@ -81,6 +82,17 @@ final class Submission extends Proposal implements Sweeper.Task {
     freeSlot();
     lastRefusal = RequestRefusal.OVERLOADED;
     queued = false;
+  }
+
+  /** The leader has refused the request under load. Another attempt may follow at that time. */
+  void pauseUntil(long nanos) {
+    pausedUntilNanos = nanos;
+    allowRetry(RequestRefusal.OVERLOADED);
+  }
+
+  boolean isPausedAt(long nowNanos) {
+    Long until = pausedUntilNanos;
+    return until != null && nowNanos - until < 0;
   }
 
   /** The next attempt counts against a window until it has an outcome. */

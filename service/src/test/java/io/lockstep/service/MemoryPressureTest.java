@@ -188,6 +188,23 @@ class MemoryPressureTest {
         node.sent.getFirst().message());
   }
 
+  @Test
+  void largeWriteThatTheLeaderRefusesWaitsAtTheFollowerAndIsSentAgain() {
+    node.membership = new Membership(List.of(SELF, OTHER));
+    node.leader = OTHER;
+    Answers answers = submit(1, LARGE).getFirst();
+    long id = node.onlyForward().id();
+    node.sent.clear();
+
+    node.arrive(OTHER, new ServiceMessage.Refused(7, id, RequestRefusal.OVERLOADED));
+    node.time.advance(200);
+    assertEquals(List.of(), node.forwards());
+    node.time.advance(100);
+
+    assertEquals(1, node.forwards().size());
+    assertEquals(List.of(), answers.all);
+  }
+
   private void forward(long id, RequestPriority priority, Command command) {
     Bytes payload = RequestCodec.encode(new Request("t", null, command));
     node.arrive(OTHER, new ServiceMessage.Forward(7, id, priority, payload));
