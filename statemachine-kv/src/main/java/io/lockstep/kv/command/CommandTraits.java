@@ -23,70 +23,6 @@ import static io.lockstep.kv.command.RequestPriority.RENEW;
 import static io.lockstep.kv.command.RequestPriority.SERVICE;
 import static io.lockstep.kv.command.RequestPriority.WRITE;
 
-import io.lockstep.kv.command.Command.Add;
-import io.lockstep.kv.command.Command.AddPart;
-import io.lockstep.kv.command.Command.AdvanceFence;
-import io.lockstep.kv.command.Command.AnnounceAddress;
-import io.lockstep.kv.command.Command.ArriveLatch;
-import io.lockstep.kv.command.Command.BreakDeadlock;
-import io.lockstep.kv.command.Command.CancelWait;
-import io.lockstep.kv.command.Command.ChangeAccess;
-import io.lockstep.kv.command.Command.ClaimBackup;
-import io.lockstep.kv.command.Command.ClaimOnce;
-import io.lockstep.kv.command.Command.CloseSession;
-import io.lockstep.kv.command.Command.Compact;
-import io.lockstep.kv.command.Command.ConfirmWaiter;
-import io.lockstep.kv.command.Command.Delete;
-import io.lockstep.kv.command.Command.DeleteGroup;
-import io.lockstep.kv.command.Command.DeletePrefix;
-import io.lockstep.kv.command.Command.DrainWorkers;
-import io.lockstep.kv.command.Command.EditNodes;
-import io.lockstep.kv.command.Command.EtcdCompact;
-import io.lockstep.kv.command.Command.FinishOnce;
-import io.lockstep.kv.command.Command.FirstQuota;
-import io.lockstep.kv.command.Command.ForgetJob;
-import io.lockstep.kv.command.Command.GiveBackShards;
-import io.lockstep.kv.command.Command.ImportNodes;
-import io.lockstep.kv.command.Command.JoinGroup;
-import io.lockstep.kv.command.Command.LeaseGrant;
-import io.lockstep.kv.command.Command.LeaseRevoke;
-import io.lockstep.kv.command.Command.LeaseWorkerId;
-import io.lockstep.kv.command.Command.LockAcquire;
-import io.lockstep.kv.command.Command.LockForce;
-import io.lockstep.kv.command.Command.LockRelease;
-import io.lockstep.kv.command.Command.NamedLeaseGrant;
-import io.lockstep.kv.command.Command.OpenSession;
-import io.lockstep.kv.command.Command.Proclaim;
-import io.lockstep.kv.command.Command.PublishKey;
-import io.lockstep.kv.command.Command.Put;
-import io.lockstep.kv.command.Command.RaiseLevel;
-import io.lockstep.kv.command.Command.RaiseRevision;
-import io.lockstep.kv.command.Command.ReleaseAfter;
-import io.lockstep.kv.command.Command.ReleaseShards;
-import io.lockstep.kv.command.Command.RemoveLatch;
-import io.lockstep.kv.command.Command.RemoveOnce;
-import io.lockstep.kv.command.Command.RemovePool;
-import io.lockstep.kv.command.Command.RemoveSession;
-import io.lockstep.kv.command.Command.RemoveWorker;
-import io.lockstep.kv.command.Command.Renew;
-import io.lockstep.kv.command.Command.RenewWithTtl;
-import io.lockstep.kv.command.Command.ReportBackup;
-import io.lockstep.kv.command.Command.ReserveIds;
-import io.lockstep.kv.command.Command.ResizeGroup;
-import io.lockstep.kv.command.Command.ResumeSession;
-import io.lockstep.kv.command.Command.RetireBackups;
-import io.lockstep.kv.command.Command.Revert;
-import io.lockstep.kv.command.Command.RevertNodes;
-import io.lockstep.kv.command.Command.ServerAlive;
-import io.lockstep.kv.command.Command.ServerGone;
-import io.lockstep.kv.command.Command.SetLeaderZone;
-import io.lockstep.kv.command.Command.SetLimits;
-import io.lockstep.kv.command.Command.SetQuota;
-import io.lockstep.kv.command.Command.TakeIds;
-import io.lockstep.kv.command.Command.Transfer;
-import io.lockstep.kv.command.Command.Txn;
-import io.lockstep.kv.command.Command.Undo;
-import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 import org.jspecify.annotations.Nullable;
 
@@ -166,69 +102,73 @@ public record CommandTraits(
       case Command.OfLatchesAndPeriods c -> ofLatchesAndPeriods(c);
       case Command.OfShards c -> ofShards(c);
       case Command.OfTree c -> ofTree(c);
-      case Put c ->
+      case Command.Put c ->
           row(formatOf(c), FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case Delete _ -> row(1, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case DeletePrefix c ->
+      case Command.Delete _ ->
+          row(1, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Command.DeletePrefix c ->
           row(1, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, budgetOf(c), DIRECT, PLAIN);
-      case Add c ->
+      case Command.Add c ->
           row(2, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
               .from(THIRD, !c.bounds().isNone());
-      case Revert c -> row(13, THIRD, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
-      case Undo c ->
+      case Command.Revert c -> row(13, THIRD, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
+      case Command.Undo c ->
           row(14, FOURTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c)
               .from(FIFTH, c.isStep());
-      case Txn c -> ofTransaction(c).atLeast(GuardCodec.levelOf(c.transaction()));
-      case LeaseGrant c ->
+      case Command.Txn c -> ofTransaction(c).atLeast(GuardCodec.levelOf(c.transaction()));
+      case Command.LeaseGrant c ->
           row(formatOf(c), FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case NamedLeaseGrant _ ->
+      case Command.NamedLeaseGrant _ ->
           row(3, FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case Renew c ->
+      case Command.Renew c ->
           row(formatOf(c), FIRST, RENEW, RENEWS, BY_MODE, c, REFUSED, c, PLAIN)
               .from(FIFTH, renewsSession(c));
-      case LeaseRevoke _ ->
+      case Command.LeaseRevoke _ ->
           row(1, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case LockAcquire c ->
+      case Command.LockAcquire c ->
           row(formatOf(c), FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN)
               .from(SIXTH, !c.intent().isNone());
-      case LockRelease c ->
+      case Command.LockRelease c ->
           row(formatOf(c.name()), FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, c, PLAIN);
-      case CancelWait c ->
+      case Command.CancelWait c ->
           row(formatOf(c), FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case ReleaseAfter _ ->
+      case Command.ReleaseAfter _ ->
           row(13, THIRD, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case RenewWithTtl c -> row(13, THIRD, RENEW, RENEWS, BY_MODE, c, REFUSED, DIRECT, PLAIN);
-      case ConfirmWaiter _ ->
+      case Command.RenewWithTtl c ->
+          row(13, THIRD, RENEW, RENEWS, BY_MODE, c, REFUSED, DIRECT, PLAIN);
+      case Command.ConfirmWaiter _ ->
           row(11, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case LockForce c ->
+      case Command.LockForce c ->
           row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, budgetOf(c), DIRECT, PLAIN);
-      case Transfer _ -> row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case Proclaim _ -> row(3, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case BreakDeadlock _ ->
+      case Command.Transfer _ ->
+          row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case Command.Proclaim _ ->
+          row(3, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Command.BreakDeadlock _ ->
           row(16, SIXTH, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case ForgetJob _ ->
+      case Command.ForgetJob _ ->
           row(17, SEVENTH, REMOVE, DELETES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.OfBackups c -> ofBackups(c);
-      case ServerAlive _ ->
+      case Command.ServerAlive _ ->
           row(1, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case ServerGone _ ->
+      case Command.ServerGone _ ->
           row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case AnnounceAddress _ ->
+      case Command.AnnounceAddress _ ->
           row(4, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case PublishKey _ ->
+      case Command.PublishKey _ ->
           row(5, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case FirstQuota _ ->
+      case Command.FirstQuota _ ->
           row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case SetLimits c -> administers(c, c.changesAll() ? 1 : 8, FIRST);
-      case Compact c -> administers(c, 1, FIRST).from(SEVENTH, c.grantsRevision() > 0);
-      case EtcdCompact c -> administers(c, 13, THIRD);
-      case SetQuota c -> administers(c, 13, THIRD).from(FOURTH, c.quota().level() > THIRD);
-      case RaiseRevision c -> administers(c, 13, THIRD);
-      case SetLeaderZone c -> administers(c, 13, THIRD);
+      case Command.SetLimits c -> administers(c, c.changesAll() ? 1 : 8, FIRST);
+      case Command.Compact c -> administers(c, 1, FIRST).from(SEVENTH, c.grantsRevision() > 0);
+      case Command.EtcdCompact c -> administers(c, 13, THIRD);
+      case Command.SetQuota c -> administers(c, 13, THIRD).from(FOURTH, c.quota().level() > THIRD);
+      case Command.RaiseRevision c -> administers(c, 13, THIRD);
+      case Command.SetLeaderZone c -> administers(c, 13, THIRD);
       // The only format that is newer than its level allows. A node proposes this command only
       // after all members have reported that they support the new level.
-      case RaiseLevel c -> administers(c, 12, FIRST);
-      case ChangeAccess c ->
+      case Command.RaiseLevel c -> administers(c, 12, FIRST);
+      case Command.ChangeAccess c ->
           row(12, SECOND, SERVICE, GROWS, ALWAYS, NO_OWNER, REFUSED, DIRECT, c).atLeast(levelOf(c));
     };
   }
@@ -238,7 +178,7 @@ public record CommandTraits(
     return row(format, level, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
   }
 
-  private static CommandTraits ofTransaction(Txn c) {
+  private static CommandTraits ofTransaction(Command.Txn c) {
     if (c.transaction().hasBounds()) {
       return row(13, THIRD, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN);
     }
@@ -249,110 +189,117 @@ public record CommandTraits(
 
   private static CommandTraits ofIds(Command.OfIds command) {
     return switch (command) {
-      case ReserveIds _ -> row(3, FIRST, SERVICE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case TakeIds c -> row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN);
-      case LeaseWorkerId _ -> row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case AdvanceFence _ -> row(3, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case RemovePool _ ->
+      case Command.ReserveIds _ ->
+          row(3, FIRST, SERVICE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Command.TakeIds c -> row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN);
+      case Command.LeaseWorkerId _ ->
+          row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Command.AdvanceFence _ ->
+          row(3, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Command.RemovePool _ ->
           row(8, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
     };
   }
 
   private static CommandTraits ofLatchesAndPeriods(Command.OfLatchesAndPeriods command) {
     return switch (command) {
-      case ArriveLatch _ ->
+      case Command.ArriveLatch _ ->
           row(3, FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case RemoveLatch _ ->
+      case Command.RemoveLatch _ ->
           row(3, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case ClaimOnce c ->
+      case Command.ClaimOnce c ->
           row(9, FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
               .from(SIXTH, c.maxHoldMillis() > 0);
-      case FinishOnce _ -> row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case RemoveOnce _ ->
+      case Command.FinishOnce _ ->
+          row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case Command.RemoveOnce _ ->
           row(8, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
     };
   }
 
   private static CommandTraits ofBackups(Command.OfBackups command) {
     return switch (command) {
-      case ClaimBackup _, ReportBackup _ ->
+      case Command.ClaimBackup _, Command.ReportBackup _ ->
           row(15, FIFTH, RENEW, RENEWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case RetireBackups c -> administers(c, 15, FIFTH);
+      case Command.RetireBackups c -> administers(c, 15, FIFTH);
     };
   }
 
   private static CommandTraits ofShards(Command.OfShards command) {
     return switch (command) {
-      case JoinGroup c ->
+      case Command.JoinGroup c ->
           row(14, FOURTH, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
               .from(FIFTH, c.options().hasDelays());
-      case ResizeGroup c -> row(14, FOURTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
-      case ReleaseShards _ ->
+      case Command.ResizeGroup c ->
+          row(14, FOURTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
+      case Command.ReleaseShards _ ->
           row(14, FOURTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case RemoveWorker c ->
+      case Command.RemoveWorker c ->
           row(14, FOURTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
-      case DeleteGroup c -> row(14, FOURTH, REMOVE, DELETES, BY_MODE, c, REFUSED, DIRECT, PLAIN);
-      case GiveBackShards _ ->
+      case Command.DeleteGroup c ->
+          row(14, FOURTH, REMOVE, DELETES, BY_MODE, c, REFUSED, DIRECT, PLAIN);
+      case Command.GiveBackShards _ ->
           row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       // Quotas can refuse a cancellation, so that no client fills the history by alternating.
-      case DrainWorkers c when c.cancel() ->
+      case Command.DrainWorkers c when c.cancel() ->
           row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
-      case DrainWorkers c -> row(15, FIFTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
+      case Command.DrainWorkers c ->
+          row(15, FIFTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
     };
   }
 
   private static CommandTraits ofTree(Command.OfTree command) {
     return switch (command) {
-      case OpenSession _ ->
+      case Command.OpenSession _ ->
           row(15, FIFTH, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case ResumeSession _ ->
+      case Command.ResumeSession _ ->
           row(15, FIFTH, RENEW, RENEWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case CloseSession _ ->
+      case Command.CloseSession _ ->
           row(15, FIFTH, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case RemoveSession c ->
+      case Command.RemoveSession c ->
           row(15, FIFTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
-      case EditNodes c when c.write().onlyRemoves() ->
+      case Command.EditNodes c when c.write().onlyRemoves() ->
           row(16, SIXTH, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c).inParts();
-      case EditNodes c ->
+      case Command.EditNodes c ->
           row(16, SIXTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c).inParts();
-      case AddPart _ ->
+      case Command.AddPart _ ->
           row(16, SIXTH, WRITE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
-      case RevertNodes c ->
+      case Command.RevertNodes c ->
           row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c)
               .from(SIXTH, c.batch().hasLargeData())
               .inParts();
-      case ImportNodes c ->
+      case Command.ImportNodes c ->
           row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c).inParts();
       // TreeWrites gives each write a budget of its own.
-      case WriteTree c when c.onlyRemoves() ->
+      case Command.WriteTree c when c.onlyRemoves() ->
           row(15, FIFTH, REMOVE, DELETES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN).inParts();
-      case WriteTree _ ->
+      case Command.WriteTree _ ->
           row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN).inParts();
     };
   }
 
   /** Whether the command renews a ZooKeeper session. */
-  public static boolean renewsSession(Renew renew) {
+  public static boolean renewsSession(Command.Renew renew) {
     return CommandCodec.formatOf(renew.renewals()) == Level.formatMax(FIFTH);
   }
 
-  private static int formatOf(Put put) {
+  private static int formatOf(Command.Put put) {
     return put.lease() instanceof OwnTtl ? 2 : 1;
   }
 
-  private static int formatOf(LeaseGrant grant) {
+  private static int formatOf(Command.LeaseGrant grant) {
     return grant.labels().isEmpty() ? 1 : 2;
   }
 
-  private static int formatOf(Renew renew) {
+  private static int formatOf(Command.Renew renew) {
     return renew.guards().isEmpty() ? CommandCodec.formatOf(renew.renewals()) : 9;
   }
 
-  private static int formatOf(LockAcquire acquire) {
+  private static int formatOf(Command.LockAcquire acquire) {
     return acquire.confirmable() ? 11 : LockRequestCodec.formatOf(acquire);
   }
 
-  private static int formatOf(CancelWait cancel) {
+  private static int formatOf(Command.CancelWait cancel) {
     return cancel.request() == null ? formatOf(cancel.name()) : 8;
   }
 
@@ -360,15 +307,15 @@ public record CommandTraits(
     return name.kind() == LockKind.LOCK ? 1 : 3;
   }
 
-  private static Budget budgetOf(DeletePrefix delete) {
+  private static Budget budgetOf(Command.DeletePrefix delete) {
     return new Budget.OfPrefix(delete.prefix());
   }
 
-  private static Budget budgetOf(LockForce force) {
+  private static Budget budgetOf(Command.LockForce force) {
     return new Budget.OfGrants(force.name(), force.token());
   }
 
-  private static int levelOf(ChangeAccess command) {
+  private static int levelOf(Command.ChangeAccess command) {
     return command.change() instanceof AccessChange.PutRole(Role role)
         ? role.permissions().stream().mapToInt(one -> one.on().level()).max().orElse(SECOND)
         : SECOND;
