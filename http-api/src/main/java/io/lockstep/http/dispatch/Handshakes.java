@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares new connections for requests. With TLS, this takes a handshake. During the handshake, a
- * connection does not count towards the limits on connections. The same limits apply separately to
- * the open handshakes, to bound their memory. At such a limit, a new handshake replaces the oldest.
- * Owned by the loop.
+ * connection does not count towards the limits on connections. The limit for all connections
+ * applies separately to the open handshakes, to bound their memory. At that limit, a new handshake
+ * replaces the oldest, or the oldest of its address if that address is at its own limit. Owned by
+ * the loop.
  */
 public final class Handshakes {
   /** Not a valid request: the HTTP decoder rejects it, and the client gets an error response. */
@@ -107,10 +108,9 @@ public final class Handshakes {
 
   private void add(Channel channel, String address, long nowNanos) {
     SequencedSet<Channel> ofAddress = openByAddress.get(address);
-    if (ofAddress != null && ofAddress.size() == openPerAddressMax) {
-      close(ofAddress.getFirst());
-    } else if (open.size() == openMax) {
-      close(open.firstEntry().getKey());
+    if (open.size() == openMax) {
+      boolean floods = ofAddress != null && ofAddress.size() >= openPerAddressMax;
+      close(ofAddress != null && floods ? ofAddress.getFirst() : open.firstEntry().getKey());
     }
     open.put(channel, new Open(address, nowNanos));
     openByAddress.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(channel);

@@ -109,6 +109,19 @@ class SilentHandshakesTest {
     }
   }
 
+  @Test
+  void burstAboveTheLimitOfItsAddressCompletesItsHandshakes() throws Exception {
+    try (HttpTestNode node =
+        HttpTestNode.lone(options(TlsEngine.FASTEST).withConnections(100, 2))) {
+      Socket first = connect(node, 2);
+      for (int i = 0; i < 10; i++) {
+        connect(node, 2);
+      }
+      assertEquals(404, node.client().get("/v1/kv/none").status());
+      shakeHands(first, "TLSv1.3");
+    }
+  }
+
   private Socket connect(HttpTestNode node, int host) throws IOException {
     InetAddress from = InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host});
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port(), from, 0);
