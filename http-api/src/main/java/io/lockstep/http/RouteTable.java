@@ -266,9 +266,13 @@ final class RouteTable {
     add("GET /v1/once/{name}", JSON, once::show);
     add("POST /v1/once/{name}:claim", JSON, once::claim);
     add("POST /v1/once/{name}:done", JSON, once::finish);
+    add("POST /v1/once/{name}:reopen", JSON, once::reopen);
     add("DELETE /v1/once/{name}", JSON, once::remove);
     add("GET /v1/jobs", JSON, jobs::list);
     add("GET /v1/jobs/{name}", JSON, jobs::show);
+    add("POST /v1/jobs/{name}:fail", JSON, jobs::failStart);
+    add("POST /v1/jobs/{name}:pause", JSON, jobs::pause);
+    add("POST /v1/jobs/{name}:resume", JSON, jobs::resume);
     add("DELETE /v1/jobs/{name}", JSON, jobs::forget);
     add("GET /v1/worker-ids", JSON, list(ObjectKind.WORKER, PrimitiveLists::pools));
     add("POST /v1/worker-ids/{pool}:lease", JSON, workerIds::lease);

@@ -5,11 +5,13 @@ import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.ProposalCompletion;
+import io.lockstep.service.job.DueTimes;
 
 /**
  * The only way for a request into the log. It keeps out requests that the cluster's level does not
  * allow, because a member with an earlier program would stop at such an entry. It adds the leader's
- * wall clock to each request, for the times of revisions and for worker ids. Thread-safe.
+ * wall clock to each request, for the times of revisions and for worker ids, and the due time to
+ * one with a schedule. Thread-safe.
  */
 final class LevelGate {
   private final CoordinatorParts parts;
@@ -26,7 +28,8 @@ final class LevelGate {
   void propose(Bytes payload, ProposalCompletion<AppliedResult> completion) {
     if (RequestCodec.isAllowedAt(parts.views().get().level(), payload)) {
       long wallMillis = Math.max(1, WallClock.millis(parts.wallMillis()));
-      parts.raft().propose(RequestCodec.withWallMillis(payload, wallMillis), completion);
+      Bytes complete = DueTimes.addTo(payload, wallMillis);
+      parts.raft().propose(RequestCodec.withWallMillis(complete, wallMillis), completion);
     } else {
       completion.failed(new Outcome.NotLeader(null));
     }

@@ -5,11 +5,11 @@ import static io.lockstep.kv.Intents.request;
 import static io.lockstep.kv.Intents.search;
 import static io.lockstep.kv.TestMachine.b;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.JobName;
+import io.lockstep.kv.command.JobSchedule;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
@@ -52,13 +52,22 @@ class ContractJobsTest {
   }
 
   @Test
-  void jobIsLateOnlyAfterAWholePeriodWithoutASuccess() {
-    apply(TestMachine.release("job", start().token()), RunResult.SUCCESS);
-    cluster.after(DAY);
-    apply(TestMachine.release("job", start().token()), new RunResult(RunResult.Kind.FAILURE, "x"));
+  void snapshotKeepsSchedulesPausesAndWaitersByHand() {
+    for (String cron : List.of("@daily", "@hourly")) {
+      DueTime due = new DueTime(new JobSchedule(cron, "UTC", 5), 0, DAY);
+      Request acquire = new Request("a", null, request("job", cron), DAY, RunInfo.NONE.with(due));
+      cluster.entry(EntryKind.COMMAND, RequestCodec.encode(acquire));
+    }
+    cluster.apply(request("job", "by hand"));
+    cluster.after(31_000).apply(TestMachine.acquireOwn("job", 5_000, 0));
+    cluster.apply(new Command.PauseJob(new JobName(b("job"), true), 2 * DAY));
 
-    assertFalse(jobIn(cluster.view()).isLate(3 * DAY - 1));
-    assertTrue(jobIn(cluster.view()).isLate(3 * DAY));
+    KvView copy = Chunks.restored(Chunks.of(cluster.machine)).view();
+
+    assertEquals(cluster.view().stateHash(), copy.stateHash());
+    assertEquals(jobIn(cluster.view()), jobIn(copy));
+    assertEquals(1, jobIn(copy).waiters().size());
+    assertEquals(1, jobIn(copy).runs().getFirst().laterStarts());
   }
 
   @Test

@@ -153,6 +153,9 @@ class RandomRunTest {
       if (subtype == Failure.TooManyGroups.class || subtype == Failure.TooManyWorkers.class) {
         continue; // They need a thousand joins or more.
       }
+      if (subtype == Failure.NotDue.class) {
+        continue; // Only a request with a schedule gets it: see ScheduledJobsTest.
+      }
       if (subtype == Result.BackupPeriod.class || subtype == Failure.TooManySchedules.class) {
         continue; // ContractBackupsTest has the random runs with schedules.
       }

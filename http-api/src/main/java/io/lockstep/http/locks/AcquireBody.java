@@ -6,6 +6,7 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.resource.TimeToLive;
+import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
 import io.lockstep.kv.command.LockKind;
@@ -23,14 +24,19 @@ import org.jspecify.annotations.Nullable;
  *     each poll; 0 if the client did not request one
  * @param signed whether the client wants a signed grant
  */
-record AcquireBody(LeaseSource holder, LockRequest request, long queueTtlMillis, boolean signed) {
+record AcquireBody(
+    LeaseSource holder,
+    LockRequest request,
+    long queueTtlMillis,
+    boolean signed,
+    @Nullable ScheduleFields schedule) {
   private static final long DELAY_MILLIS_MAX = 3_600_000;
   private static final long QUEUE_TTL_MILLIS_DEFAULT = 60_000;
   private static final long QUEUE_TTL_MILLIS_MIN = 1_000;
   private static final long QUEUE_TTL_MILLIS_MAX = 86_400_000;
 
   /** Reads the options common to all kinds of lock, and the options specific to {@code kind}. */
-  static AcquireBody read(LockKind kind, JsonBody json) {
+  static AcquireBody read(LockKind kind, JsonBody json, @Nullable ScheduleFields schedule) {
     LeaseSource holder = holder(json);
     long waitMillis = BodyFields.waitMillis(json);
     long queueTtlMillis = queueTtlMillis(json);
@@ -43,7 +49,11 @@ record AcquireBody(LeaseSource holder, LockRequest request, long queueTtlMillis,
         };
     boolean signed = signed(json);
     json.finish();
-    return new AcquireBody(holder, request.withWait(waitMillis), queueTtlMillis, signed);
+    return new AcquireBody(holder, request.withWait(waitMillis), queueTtlMillis, signed, schedule);
+  }
+
+  @Nullable DueTime due() {
+    return schedule == null ? null : schedule.due();
   }
 
   /** Whether the client wants a signed grant. */

@@ -1,6 +1,7 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.http.request.Consistency;
+import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.PageCursor;
 import io.lockstep.http.request.Problem;
@@ -10,25 +11,28 @@ import io.lockstep.http.request.Times;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.RunHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.job.Job;
-import io.lockstep.kv.job.Run;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 
 /** {@code /v1/jobs}: the jobs whose lock or name of {@code once} the client may read. */
 public final class JobsResource {
   private static final int LIMIT_MAX = 1_000;
   private static final int PAGE_BYTES_MAX = 256 << 10;
+
+  /** Bounds the time of a page on its event loop. */
+  private static final int PAGE_DUE_TIMES_MAX = 1_000;
 
   private final Coordinator coordinator;
   private final Mutations mutations;
@@ -62,16 +66,21 @@ public final class JobsResource {
     MapCursor<JobName, Job> cursor = view.jobs().jobs().cursor(new JobName(range.from(), false));
     Bytes last = Bytes.EMPTY;
     int count = 0;
+    long now = coordinator.wallMillis();
+    int dueTimes = 0;
     boolean more = false;
     for (Job job = cursor.nextValue();
         job != null && job.name().text().startsWith(range.prefix()) && !more;
         job = cursor.nextValue()) {
       if (names.mayRead(job.name().kind(), job.name().text())) {
         more =
-            (count >= range.limit() || json.size() > PAGE_BYTES_MAX)
+            (count >= range.limit()
+                    || json.size() > PAGE_BYTES_MAX
+                    || dueTimes > PAGE_DUE_TIMES_MAX)
                 && !job.name().text().equals(last);
         if (!more) {
-          write(json.begin(), job, runs).end();
+          new JobJson(job, view, now).write(json.begin(), runs).end();
+          dueTimes += job.calendar() == null ? 0 : JobJson.dueTimesChecked(runs);
           last = job.name().text();
           count++;
         }
@@ -82,10 +91,15 @@ public final class JobsResource {
       json.field("next", PageCursor.of(last));
     }
     json.field("recording", view.level() >= Level.SEVENTH);
-    json.field(
-        "full",
-        !view.jobs().hasRoom(view.limits().quotaBytes(), exchange.identity().user(), false));
+    json.field("full", isFull(view, exchange.identity().user())).field("now", Times.text(now));
     exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
+  }
+
+  private static boolean isFull(KvView view, String user) {
+    long quotaBytes = view.limits().quotaBytes();
+    return !view.jobs().hasRoom(quotaBytes, user, false)
+        && (view.level() < Level.EIGHTH
+            || view.jobs().replaceable(quotaBytes, user, false) == null);
   }
 
   public void show(Exchange exchange) {
@@ -98,13 +112,16 @@ public final class JobsResource {
         exchange,
         consistency,
         (x, view) -> {
+          long now = coordinator.wallMillis();
           for (boolean isLock : kinds) {
             Job job = view.jobs().get(new JobName(text, isLock));
             if (job != null && VisibleNames.of(x, view).mayRead(job.name().kind(), text)) {
               x.answer(
                   200,
                   view.revision(),
-                  write(x.json().begin(), job, Job.RUNS_MAX)
+                  new JobJson(job, view, now)
+                      .write(x.json().begin(), Job.RUNS_MAX)
+                      .field("now", Times.text(now))
                       .field("revision", view.revision())
                       .end());
               return;
@@ -123,6 +140,77 @@ public final class JobsResource {
         exchange, mutations, text -> new Command.ForgetJob(new JobName(text, isLock)));
   }
 
+  /** Records a run that could not begin. */
+  public void failStart(Exchange exchange) {
+    JobName name = new JobName(Keys.nameOf(exchange), kinds(exchange.query()).getFirst());
+    exchange.query().finish();
+    exchange.body(
+        body -> {
+          JsonBody json = JsonBody.parse(body);
+          ScheduleFields schedule = ScheduleFields.read(json);
+          Bytes period =
+              json.text("period") == null
+                  ? Bytes.EMPTY
+                  : BodyFields.requiredText(json, "period", Limits.PERIOD_BYTES_MAX);
+          json.finish();
+          mutations.submit(
+              exchange,
+              new Command.FailStart(name, period),
+              json,
+              schedule == null ? null : schedule.due(),
+              (x, applied, _) ->
+                  x.answer(
+                      200, applied.revision(), x.json().begin().field("state", "failed").end()));
+        });
+  }
+
+  public void pause(Exchange exchange) {
+    setPause(exchange, this::pauseEnd);
+  }
+
+  public void resume(Exchange exchange) {
+    setPause(exchange, _ -> 0);
+  }
+
+  private void setPause(Exchange exchange, ToLongFunction<JsonBody> end) {
+    JobName name = new JobName(Keys.nameOf(exchange), kinds(exchange.query()).getFirst());
+    exchange.query().finish();
+    exchange.body(
+        body -> {
+          JsonBody json = JsonBody.parse(body);
+          long until = end.applyAsLong(json);
+          json.finish();
+          mutations.submit(
+              exchange,
+              new Command.PauseJob(name, until),
+              json,
+              (x, applied, _) ->
+                  x.answer(
+                      200, applied.revision(), x.json().begin().field("paused", until > 0).end()));
+        });
+  }
+
+  private long pauseEnd(JsonBody json) {
+    long now = coordinator.wallMillis();
+    long length = json.duration("for", -1);
+    String time = json.text("until");
+    if (time == null) {
+      if (length == 0) {
+        throw JsonBody.bad("for", "must be above zero: to end a pause, resume the job");
+      }
+      return length < 0
+          ? Command.PauseJob.NO_END
+          : now + Math.min(length, Command.PauseJob.NO_END - now);
+    } else if (length >= 0) {
+      throw JsonBody.bad("until", "cannot be combined with field 'for'");
+    }
+    long until = ScheduleFields.millisOf("until", time, null);
+    if (until <= now) {
+      throw JsonBody.bad("until", "must be in the future");
+    }
+    return until;
+  }
+
   /** The values of {@link JobName#isLock} that the request allows. */
   private static List<Boolean> kinds(Query query) {
     return switch (Objects.requireNonNullElse(query.text("kind"), "").toLowerCase(Locale.ROOT)) {
@@ -131,52 +219,5 @@ public final class JobsResource {
       case "lock" -> List.of(true);
       default -> throw Query.bad("kind", "must be once or lock");
     };
-  }
-
-  private JsonWriter write(JsonWriter json, Job job, int runs) {
-    long now = coordinator.wallMillis();
-    json.key("name", job.name().text())
-        .field("kind", job.name().kind().text())
-        .field("state", state(job, now));
-    json.field("late", job.isLate(now)).field("failing", job.failure() != null);
-    if (job.everyMillis() > 0) {
-      json.field("every_ms", job.everyMillis());
-    }
-    Run success = job.lastSuccess();
-    if (success != null) {
-      write(json.name("last_success"), success, now);
-    }
-    Run current = job.current();
-    if (current != null) {
-      write(json.name("run"), current, now);
-    }
-    json.name("runs").beginArray();
-    job.runs().reversed().stream().limit(runs).forEach(run -> write(json, run, now));
-    return json.endArray();
-  }
-
-  private static void write(JsonWriter json, Run run, long now) {
-    json.begin().field("owner", run.owner().utf8()).field("token", run.token());
-    if (!run.period().isEmpty()) {
-      json.key("period", run.period());
-    }
-    json.field("start_time", Times.text(run.startMillis()))
-        .field("duration_ms", run.durationMillis(now));
-    RunHeaders.write(json, run.result());
-    json.field("refused", run.refused()).end();
-  }
-
-  private static String state(Job job, long now) {
-    Run run = job.current();
-    if (run != null && run.isRunning()) {
-      return job.everyMillis() > 0 && run.durationMillis(now) > job.everyMillis()
-          ? "overrunning"
-          : "running";
-    } else if (job.failure() != null) {
-      return "failing";
-    } else if (job.isLate(now)) {
-      return "late";
-    }
-    return run != null && run.result().isKnown() ? "ok" : "unknown";
   }
 }

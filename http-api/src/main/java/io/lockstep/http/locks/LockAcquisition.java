@@ -10,16 +10,23 @@ import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.RequestKeys;
 import io.lockstep.http.resource.RunHeaders;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.ReadTask;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockAcquire;
+import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.RunInfo;
+import io.lockstep.kv.job.Job;
+import io.lockstep.kv.job.Run;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.LockWait;
+import io.lockstep.service.RequestRefusal;
 import io.lockstep.service.SubmissionResult;
 import io.lockstep.service.TicketWait;
 import java.net.URLEncoder;
@@ -51,7 +58,9 @@ final class LockAcquisition {
     exchange.body(
         body -> {
           JsonBody json = JsonBody.parse(body);
-          acquire(exchange, List.of(name), path, AcquireBody.read(name.kind(), json), json);
+          ScheduleFields schedule = name.kind() == LockKind.LOCK ? ScheduleFields.read(json) : null;
+          acquire(
+              exchange, List.of(name), path, AcquireBody.read(name.kind(), json, schedule), json);
         });
   }
 
@@ -62,7 +71,7 @@ final class LockAcquisition {
         body -> {
           JsonBody json = JsonBody.parse(body);
           List<LockName> names = names(json);
-          AcquireBody options = AcquireBody.read(LockKind.LOCK, json);
+          AcquireBody options = AcquireBody.read(LockKind.LOCK, json, null);
           if (options.request().mode() != LockMode.EXCLUSIVE) {
             throw new ProblemException(
                 Problem.of(
@@ -117,7 +126,8 @@ final class LockAcquisition {
     exchange
         .access()
         .whenAllowed(
-            new AccessCheck.ForCommand(command),
+            new AccessCheck.ForCommand(
+                command, CommandTraits.of(command, RunInfo.NONE.with(options.due()))),
             () -> submit(exchange, command, key, path, options));
   }
 
@@ -138,7 +148,7 @@ final class LockAcquisition {
             exchange
                 .identity()
                 .request(key, command)
-                .with(RunHeaders.read(exchange, coordinator.view())),
+                .with(RunHeaders.read(exchange, coordinator.view()).with(options.due())),
             command,
             durable
                 ? deadline - TimeUnit.MILLISECONDS.toNanos(options.request().waitMillis())
@@ -146,6 +156,20 @@ final class LockAcquisition {
             reply);
     reply.lockWait = lockWait;
     exchange.onDisconnect(lockWait::cancel);
+  }
+
+  /** The due time of the recorded run. If this node has no such record, its own clock decides. */
+  private String dueOf(Result.LockGranted granted, ScheduleFields schedule) {
+    Job job =
+        coordinator.mayServe()
+            ? coordinator.view().jobs().get(new JobName(granted.name().text(), true))
+            : null;
+    Run run = job == null ? null : job.runOf(granted.lease());
+    long known = run == null ? 0 : run.start().dueMillis();
+    known = known > 0 ? known : schedule.due().namedMillis();
+    return schedule
+        .times()
+        .text(known > 0 ? known : schedule.times().dueAt(coordinator.wallMillis()));
   }
 
   /**
@@ -202,7 +226,28 @@ final class LockAcquisition {
     }
 
     private void finish(SubmissionResult result, GrantSigner.@Nullable SignedGrants signed) {
-      TicketRequests.answer(exchange(), options.request().permits(), signed, result);
+      ScheduleFields schedule = options.schedule();
+      if (schedule != null
+          && result instanceof SubmissionResult.Done done
+          && done.applied().result() instanceof Result.LockGranted granted) {
+        exchange().onDisconnect(() -> giveUp(done));
+        coordinator.awaitRevision(
+            done.applied().revision(),
+            deadlineNanos,
+            new ReadTask(exchange()) {
+              @Override
+              protected void answered(@Nullable RequestRefusal refusal) {
+                respond(result, signed, dueOf(granted, schedule));
+              }
+            });
+      } else {
+        respond(result, signed, null);
+      }
+    }
+
+    private void respond(
+        SubmissionResult result, GrantSigner.@Nullable SignedGrants signed, @Nullable String due) {
+      TicketRequests.answer(exchange(), options.request().permits(), signed, due, result);
     }
   }
 

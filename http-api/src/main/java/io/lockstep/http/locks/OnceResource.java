@@ -24,6 +24,8 @@ import io.lockstep.kv.job.Run;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
+import io.lockstep.service.job.DueTimes;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/once/{name}}: claims and finishes work that is done once in each period. */
 public final class OnceResource {
@@ -93,7 +95,8 @@ public final class OnceResource {
     exchange.body(
         body -> {
           JsonBody json = JsonBody.parse(body);
-          Bytes period = BodyFields.requiredText(json, "period", Limits.PERIOD_BYTES_MAX);
+          ScheduleFields schedule = ScheduleFields.read(json);
+          Bytes period = period(json, schedule != null);
           long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
           long maxHold = IntentHeaders.read(exchange, coordinator.view()).maxHoldMillis();
           json.finish();
@@ -101,11 +104,51 @@ public final class OnceResource {
               exchange,
               new Command.ClaimOnce(name, period, ttl, coordinator.nonce(), maxHold),
               json,
-              OnceResource::claimed);
+              schedule == null ? null : schedule.due(),
+              (x, applied, result) -> claimed(x, applied, result, schedule));
         });
   }
 
-  private static void claimed(Exchange exchange, AppliedResult applied, Result.Success result) {
+  /** The leader sets the period of a claim with a schedule. */
+  private static Bytes period(JsonBody json, boolean hasSchedule) {
+    if (hasSchedule && json.text("period") != null) {
+      throw JsonBody.bad("period", "cannot be combined with field 'cron': name a time in 'due'");
+    }
+    return hasSchedule
+        ? Bytes.EMPTY
+        : BodyFields.requiredText(json, "period", Limits.PERIOD_BYTES_MAX);
+  }
+
+  /** Makes a finished period runnable again. */
+  public void reopen(Exchange exchange) {
+    Bytes name = Keys.nameOf(exchange);
+    exchange.query().finish();
+    exchange.body(
+        body -> {
+          JsonBody json = JsonBody.parse(body);
+          String due = json.text("due");
+          if (due != null && json.text("period") != null) {
+            throw JsonBody.bad("period", "cannot be combined with field 'due'");
+          }
+          Bytes period =
+              due == null
+                  ? BodyFields.requiredText(json, "period", Limits.PERIOD_BYTES_MAX)
+                  : DueTimes.periodOf(ScheduleFields.millisOf("due", due, null));
+          json.finish();
+          mutations.submit(
+              exchange, new Command.ReopenPeriod(name, period), json, OnceResource::reopened);
+        });
+  }
+
+  private static void reopened(Exchange exchange, AppliedResult applied, Result.Success result) {
+    exchange.answer(200, applied.revision(), exchange.json().begin().field("state", "free").end());
+  }
+
+  private static void claimed(
+      Exchange exchange,
+      AppliedResult applied,
+      Result.Success result,
+      @Nullable ScheduleFields schedule) {
     Result.PeriodClaimed claimed = Mutations.expect(Result.PeriodClaimed.class, result);
     JsonWriter json =
         exchange
@@ -113,6 +156,10 @@ public final class OnceResource {
             .begin()
             .field("token", claimed.token())
             .field("lease", claimed.lease().toString());
+    if (schedule != null) {
+      json.key("period", DueTimes.periodOf(claimed.dueMillis()));
+      json.field("due", schedule.times().text(claimed.dueMillis()));
+    }
     LeaseFields.write(exchange, json, claimed.ttlMillis(), claimed.expiresInMillis());
     exchange.answer(200, applied.revision(), json.end());
   }

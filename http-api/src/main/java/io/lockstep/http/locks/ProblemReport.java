@@ -6,10 +6,12 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.GuardKind;
+import io.lockstep.kv.command.JobSchedule;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.RunResult;
 import io.lockstep.kv.job.Job;
+import io.lockstep.kv.job.JobCalendar;
 import io.lockstep.kv.job.Run;
 import io.lockstep.kv.lock.DeadlockSearch;
 import io.lockstep.kv.lock.HoldLimit;
@@ -17,6 +19,8 @@ import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockProblem;
 import io.lockstep.kv.lock.Turnover;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.job.JobHealth;
+import io.lockstep.service.job.Timetable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,11 +30,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists deadlocks, overdue grants, locks whose holders keep failing, and late or failing jobs. It
+ * Lists deadlocks, overdue grants, locks whose holders keep failing, and the problems of jobs. It
  * reads the state in steps.
  */
 final class ProblemReport {
   private static final int STEP_ITEMS = 1_000;
+  private static final int STEP_JOBS = 50;
 
   private record Item(LockProblem problem, ObjectKind kind, Bytes name, String text) {}
 
@@ -54,18 +59,21 @@ final class ProblemReport {
     Runnable jobs =
         () ->
             scan(
+                STEP_JOBS,
                 view.jobs().jobs().cursor()::nextValue,
                 job -> addIfUnwell(job, wallMillis),
                 () -> answer(deadlocks.isComplete()));
     deadlocks.lasting().stream().filter(view.waiters()::isIntact).forEach(this::addDeadlock);
     scan(
+        STEP_ITEMS,
         view.waiters().intents().limits().cursor()::nextValue,
         this::addIfOverdue,
-        () -> scan(scope.candidates(view), this::addIfFailing, jobs));
+        () -> scan(STEP_ITEMS, scope.candidates(view), this::addIfFailing, jobs));
   }
 
-  private <T> void scan(Supplier<@Nullable T> source, Consumer<T> action, Runnable then) {
-    for (int i = 0; i < STEP_ITEMS; i++) {
+  private <T> void scan(
+      int stepItems, Supplier<@Nullable T> source, Consumer<T> action, Runnable then) {
+    for (int i = 0; i < stepItems; i++) {
       T next = more ? null : source.get();
       if (next == null) {
         then.run();
@@ -73,37 +81,58 @@ final class ProblemReport {
       }
       action.accept(next);
     }
-    exchange.later(() -> scan(source, action, then));
+    exchange.later(() -> scan(stepItems, source, action, then));
   }
 
   private void addIfUnwell(Job job, long now) {
-    Bytes name = job.name().text();
-    Run failure = job.failure();
+    JobHealth health = new JobHealth(job, view, now);
+    String name = job.name().text().utf8();
+    Run failure = health.failure();
     if (failure != null) {
-      RunResult result = failure.result();
-      add(
-          LockProblem.FAILING,
-          job.name().kind(),
-          name,
-          () ->
-              "Failing: the last run of the job %s has the result %s%s"
-                  .formatted(
-                      name.utf8(),
-                      result.kind().text(),
-                      result.detail().isEmpty() ? "" : " (" + result.detail() + ")"));
+      add(LockProblem.FAILING, job, () -> failureText(name, failure.result()));
     }
-    if (job.isLate(now)) {
-      add(
-          LockProblem.LATE,
-          job.name().kind(),
-          name,
-          () ->
-              "Late: the job %s has had no success for %s, and its period is %s"
-                  .formatted(
-                      name.utf8(),
-                      text((now - job.goodMillis()) / 1_000 * 1_000),
-                      text(job.everyMillis())));
+    if (health.isLate()) {
+      add(LockProblem.LATE, job, () -> lateText(job, health, now));
     }
+    Run overrun = health.overrun();
+    if (overrun != null) {
+      add(
+          LockProblem.OVERRUNNING,
+          job,
+          () ->
+              "Overrunning: a run of the job %s has lasted %s, and has refused %s starts"
+                  .formatted(
+                      name, text(overrun.durationMillis(now) / 1_000 * 1_000), overrun.refused()));
+    }
+    JobCalendar calendar = job.calendar();
+    JobSchedule rival = health.rival();
+    if (calendar != null && rival != null) {
+      add(
+          LockProblem.CONFLICTING,
+          job,
+          () ->
+              "Conflicting: the hosts of the job %s state both %s and %s"
+                  .formatted(name, text(calendar.schedule()), text(rival)));
+    }
+  }
+
+  private static String failureText(String name, RunResult result) {
+    return "Failing: the last run of the job %s has the result %s%s"
+        .formatted(
+            name,
+            result.kind().text(),
+            result.detail().isEmpty() ? "" : " (" + result.detail() + ")");
+  }
+
+  private static String lateText(Job job, JobHealth health, long now) {
+    String name = job.name().text().utf8();
+    Timetable times = health.times();
+    return times != null
+        ? "Late: no run of the job %s has begun for %s"
+            .formatted(name, times.text(health.lastExpected()))
+        : "Late: the job %s has had no success for %s, and its period is %s"
+            .formatted(
+                name, text((now - job.goodMillis()) / 1_000 * 1_000), text(job.everyMillis()));
   }
 
   private void addDeadlock(Cycle cycle) {
@@ -140,6 +169,10 @@ final class ProblemReport {
     return Duration.ofMillis(millis).toString().substring("PT".length()).toLowerCase(Locale.ROOT);
   }
 
+  private static String text(JobSchedule schedule) {
+    return "'" + schedule.cron() + "' in " + schedule.zone();
+  }
+
   private void addIfFailing(Lock lock) {
     Turnover turnover = Turnover.of(lock, view.knownMillis());
     LockProblem problem = turnover.problem();
@@ -162,6 +195,10 @@ final class ProblemReport {
                 .formatted(
                     atLeast, turnover.expired(), ObjectKind.of(turnover.kind()).text(), name);
     return fact + " in " + Turnover.WINDOW_MINUTES + " minutes";
+  }
+
+  private void add(LockProblem problem, Job job, Supplier<String> text) {
+    add(problem, job.name().kind(), job.name().text(), text);
   }
 
   private void add(LockProblem problem, ObjectKind kind, Bytes name, Supplier<String> text) {

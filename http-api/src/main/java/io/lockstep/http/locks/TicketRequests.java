@@ -137,6 +137,7 @@ final class TicketRequests {
       Exchange exchange,
       Permits permits,
       GrantSigner.@Nullable SignedGrants signed,
+      @Nullable String due,
       SubmissionResult result) {
     if (result instanceof SubmissionResult.Done done
         && done.applied().result() instanceof Failure.Deadlock deadlock) {
@@ -157,6 +158,9 @@ final class TicketRequests {
           int status = write(x, json, permits, success);
           if (success instanceof Result.LockGranted granted) {
             writeWaited(x, json, result);
+            if (due != null) {
+              json.field("due", due);
+            }
             GrantSigner.SignedGrants.write(json, signed, names(granted));
           }
           x.answer(status, applied.revision(), json.field("revision", applied.revision()).end());
@@ -276,7 +280,7 @@ final class TicketRequests {
     }
 
     private void finish(SubmissionResult result, GrantSigner.@Nullable SignedGrants grant) {
-      TicketRequests.answer(exchange(), Permits.NONE, grant, result);
+      TicketRequests.answer(exchange(), Permits.NONE, grant, null, result);
     }
   }
 }

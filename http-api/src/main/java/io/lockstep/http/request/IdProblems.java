@@ -1,6 +1,7 @@
 package io.lockstep.http.request;
 
 import io.lockstep.kv.command.Failure;
+import java.time.Instant;
 
 /** The problems of sequences, fences, worker ids, latches and once-per-period work. */
 final class IdProblems {
@@ -32,16 +33,9 @@ final class IdProblems {
       case Failure.LatchNotFound none ->
           Problem.of(
               ProblemCode.LATCH_NOT_FOUND, "no party has arrived at this latch: check the name");
-      case Failure.PeriodRunning(long token, long expiresIn) ->
-          Problem.of(
-                  ProblemCode.PERIOD_RUNNING,
-                  "another client has claimed this period: retry later to take over if it fails")
-              .with("token", token)
-              .with("expires_in_ms", expiresIn)
-              .retryAfter(expiresIn + 1);
-      case Failure.PeriodDone(long token) ->
-          Problem.of(ProblemCode.PERIOD_DONE, "the work of this period is already done")
-              .with("token", token);
+      case Failure.PeriodRunning running -> withDue(periodRunning(running), running.dueMillis());
+      case Failure.PeriodDone done -> withDue(periodDone(done), done.dueMillis());
+      case Failure.NotDue(long present) -> notDue(present);
       case Failure.ClaimLost(long token) ->
           Problem.of(
                   ProblemCode.GRANT_LOST,
@@ -74,5 +68,38 @@ final class IdProblems {
                     : "leases still use this name: finish their work or revoke them, then retry")
             .with("count", count);
     return retryAfterMillis > 0 ? problem.retryAfter(retryAfterMillis) : problem;
+  }
+
+  private static Problem periodRunning(Failure.PeriodRunning running) {
+    return Problem.of(
+            ProblemCode.PERIOD_RUNNING,
+            "another client has claimed this period: retry later to take over if it fails")
+        .with("token", running.token())
+        .with("expires_in_ms", running.expiresInMillis())
+        .retryAfter(running.expiresInMillis() + 1);
+  }
+
+  private static Problem periodDone(Failure.PeriodDone done) {
+    return Problem.of(ProblemCode.PERIOD_DONE, "the work of this period is already done")
+        .with("token", done.token());
+  }
+
+  private static Problem withDue(Problem problem, long dueMillis) {
+    return dueMillis == 0
+        ? problem
+        : problem.with("due", Instant.ofEpochMilli(dueMillis).toString());
+  }
+
+  private static Problem notDue(long presentMillis) {
+    return presentMillis == 0
+        ? Problem.of(
+                ProblemCode.NOT_ALLOWED,
+                "the leader does not know this zone: update its Java, or name another zone")
+            .with("field", "zone")
+        : Problem.of(
+                ProblemCode.NOT_ALLOWED,
+                "due is in the future: the latest due time is "
+                    + Instant.ofEpochMilli(presentMillis))
+            .with("field", "due");
   }
 }

@@ -11,7 +11,9 @@ import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.Conditional;
+import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.QuotaLimit;
@@ -40,21 +42,37 @@ public final class Mutations {
 
   /** Submits the command of a request whose body is a value or empty. */
   public void submit(Exchange exchange, Command command, Bytes body, Rendering rendering) {
-    submit(exchange, command, RequestKeys.of(exchange, coordinator.view(), body), rendering);
+    submitKeyed(
+        exchange, command, RequestKeys.of(exchange, coordinator.view(), body), null, rendering);
   }
 
   /** Submits the command of a request with a JSON body. */
   public void submit(Exchange exchange, Command command, JsonBody json, Rendering rendering) {
-    submit(exchange, command, RequestKeys.of(exchange, coordinator.view(), json), rendering);
+    submit(exchange, command, json, null, rendering);
   }
 
-  private void submit(
-      Exchange exchange, Command command, @Nullable RequestKey key, Rendering rendering) {
-    RunInfo run = RunHeaders.read(exchange, coordinator.view());
+  /** Submits the command of a request whose JSON body may have a schedule. */
+  public void submit(
+      Exchange exchange,
+      Command command,
+      JsonBody json,
+      @Nullable DueTime due,
+      Rendering rendering) {
+    submitKeyed(
+        exchange, command, RequestKeys.of(exchange, coordinator.view(), json), due, rendering);
+  }
+
+  private void submitKeyed(
+      Exchange exchange,
+      Command command,
+      @Nullable RequestKey key,
+      @Nullable DueTime due,
+      Rendering rendering) {
+    RunInfo run = RunHeaders.read(exchange, coordinator.view()).with(due);
     exchange
         .access()
         .whenAllowed(
-            new AccessCheck.ForCommand(command),
+            new AccessCheck.ForCommand(command, CommandTraits.of(command, run)),
             () ->
                 coordinator.submit(
                     exchange.identity().request(key, command).with(run),

@@ -44,10 +44,12 @@ class ContractTest {
   private static final HttpOptions DEFAULT = HttpOptions.listen("127.0.0.1", 0);
 
   /** Bodies for the operations that need level 3 only for some of their fields, by path. */
-  private static final Map<String, String> FIELDS_OF_THIRD_LEVEL =
+  private static final Map<String, String> FIELDS_OF_LATER_LEVELS =
       Map.of(
           "/v1/locks/{name}:renew", "{\"token\":1,\"ttl\":\"1m\"}",
           "/v1/locks/{name}:release", "{\"token\":1,\"after\":\"1m\"}",
+          "/v1/locks/{name}:acquire", "{\"cron\":\"@daily\",\"zone\":\"UTC\"}",
+          "/v1/once/{name}:claim", "{\"cron\":\"@daily\",\"zone\":\"UTC\"}",
           "/v1/counters/{name}:add", "{\"delta\":1,\"max\":1}",
           "/v1/txn", "{\"then\":[{\"add\":\"a\",\"delta\":1,\"max\":1}]}",
           "/v1/cluster:configure", "{\"leader_zone\":\"a\"}");
@@ -190,7 +192,7 @@ class ContractTest {
               .toList();
       new RevertScript(contract, node).previewStepsBelowTheirLevel();
       for (Operation operation : ofNextLevel) {
-        String body = FIELDS_OF_THIRD_LEVEL.get(operation.path());
+        String body = FIELDS_OF_LATER_LEVELS.get(operation.path());
         if (operation.path().startsWith("/v1/changes")) {
           String target = contract.description.example(operation);
           refused(

@@ -42,7 +42,7 @@ final class StateScript {
     semaphores();
     elections();
     fencesAndLatches();
-    periods();
+    new JobScript(contract, node).run();
     backupSchedules();
     sequences();
     new ShardScript(contract, node).run();
@@ -398,29 +398,6 @@ final class StateScript {
     request(200, "DELETE", latch, "");
     request(504, "GET", latch + "?min_revision=99999", "", SHORT_TIMEOUT);
     request(422, "GET", "/v1/latches/" + "k".repeat(1025), "");
-  }
-
-  private void periods() throws IOException {
-    String claim = "{\"period\":\"2026-11-21\",\"ttl\":\"1h\"}";
-    request(404, "DELETE", "/v1/once/nightly", "");
-    Response claimed = request(200, "POST", "/v1/once/nightly:claim", claim);
-    request(409, "DELETE", "/v1/once/nightly", "");
-    request(423, "POST", "/v1/once/nightly:claim", claim);
-    request(200, "GET", "/v1/once/nightly?period=2026-11-21", "");
-    request(504, "GET", "/v1/once/nightly?period=2026-11-21&min_revision=99999", "", SHORT_TIMEOUT);
-    request(422, "GET", "/v1/once/" + "k".repeat(1025) + "?period=1", "");
-    String token = "{\"token\":" + claimed.json().get("token").asLong() + "}";
-    request(200, "POST", "/v1/once/nightly:done", token);
-    request(409, "POST", "/v1/once/nightly:claim", claim);
-    request(409, "POST", "/v1/once/nightly:done", "{\"token\":7}");
-    for (String jobs : List.of("/v1/jobs", "/v1/jobs/nightly")) {
-      request(200, "GET", jobs, "");
-      request(504, "GET", jobs + "?min_revision=99999", "", SHORT_TIMEOUT);
-    }
-    request(200, "DELETE", "/v1/jobs/nightly", "");
-    request(404, "DELETE", "/v1/jobs/nightly", "");
-    request(404, "GET", "/v1/jobs/nightly", "");
-    request(200, "DELETE", "/v1/once/nightly", "");
   }
 
   private void backupSchedules() throws IOException {

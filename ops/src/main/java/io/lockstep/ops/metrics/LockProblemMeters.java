@@ -5,7 +5,6 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.ObjectKind;
-import io.lockstep.kv.job.Job;
 import io.lockstep.kv.lock.DeadlockSearch;
 import io.lockstep.kv.lock.HoldLimit;
 import io.lockstep.kv.lock.Lock;
@@ -36,6 +35,7 @@ public final class LockProblemMeters {
   private final MeterRegistry registry;
   private final LockSeries<Tags> series;
   private final MultiGauge cycles;
+  private final JobMeters jobs;
   private volatile Map<Tags, Long> values = Map.of();
 
   private LockProblemMeters(MeterRegistry registry, List<String> prefixes) {
@@ -45,6 +45,7 @@ public final class LockProblemMeters {
             .description("Waiters in the cycle of a deadlock")
             .register(registry);
     series = new LockSeries<>(KINDS, prefixes, this::register);
+    jobs = new JobMeters(registry, series);
   }
 
   public static void bind(
@@ -64,7 +65,7 @@ public final class LockProblemMeters {
     for (LockProblem problem : LockProblem.values()) {
       Tags all = tags.and("problem", problem.text());
       Gauge.builder("lockstep.lock.problems", () -> values.getOrDefault(all, 0L))
-          .description("Deadlocks, overdue grants, failing holders, and late or failing jobs")
+          .description("Deadlocks, overdue grants, failing holders, and the problems of jobs")
           .tags(all)
           .register(registry);
     }
@@ -95,16 +96,7 @@ public final class LockProblemMeters {
             Math::max);
       }
     }
-    MapCursor<?, Job> jobs = view.jobs().jobs().cursor();
-    for (Job job = jobs.nextValue(); job != null; job = jobs.nextValue()) {
-      Tags tags = series.of(job.name().kind(), job.name().text());
-      if (job.isLate(System.currentTimeMillis())) {
-        count(found, tags, LockProblem.LATE);
-      }
-      if (job.failure() != null) {
-        count(found, tags, LockProblem.FAILING);
-      }
-    }
+    jobs.update(view, System.currentTimeMillis(), (tags, problem) -> count(found, tags, problem));
     values = found;
     nameCycles(deadlocks);
   }

@@ -13,8 +13,14 @@ import io.lockstep.kv.command.Intent;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.LockRequest;
+import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LockGranted;
+import io.lockstep.kv.command.RunInfo;
+import io.lockstep.kv.command.RunResult;
 import io.lockstep.kv.lock.Turnover;
+import io.lockstep.raft.EntryKind;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +94,31 @@ class LockMetersTest {
     assertEquals(1_000, value("lock_problems", JOBS + ",problem=\"overdue\""));
     assertEquals(
         before, metrics.text().lines().filter(line -> line.startsWith("lockstep_")).count());
+  }
+
+  @Test
+  void failingJobsHaveBoundedSeriesAndKeepTheirs() {
+    failJob("jobs/z");
+    String first = "kind=\"lock\",name=\"jobs/z\",prefix=\"jobs/\",problem=\"failing\"";
+    assertEquals(1, value("job_problems", first));
+
+    for (int i = 0; i < JobMeters.NAMED_MAX + 20; i++) {
+      failJob("jobs/" + i);
+    }
+
+    assertEquals(1, value("job_problems", first));
+    assertEquals(21, value("job_problems", first.replace("jobs/z", "")));
+  }
+
+  private void failJob(String name) {
+    RunInfo info = new RunInfo(true, 0, "", false, new RunResult(RunResult.Kind.FAILURE, ""));
+    LockGranted grant = (LockGranted) apply(request(name, "o"), info);
+    apply(TestMachine.release(name, grant.token()), info);
+  }
+
+  private Result apply(Command command, RunInfo info) {
+    Request request = new Request("anonymous", null, command, 1_000, info);
+    return cluster.entry(EntryKind.COMMAND, RequestCodec.encode(request)).result();
   }
 
   @Test

@@ -132,6 +132,7 @@ sealed interface Charge {
       case RemoveLatch remove -> new OnObject(ObjectKind.LATCH, remove.name());
       case ClaimOnce claim -> new Claim(claim.name());
       case FinishOnce finish -> new OnObject(ObjectKind.ONCE, finish.name());
+      case Command.ReopenPeriod reopen -> new OnObject(ObjectKind.ONCE, reopen.name());
       case RemoveOnce remove -> new OnObject(ObjectKind.ONCE, remove.name());
       case JoinGroup join -> new ShardMoves(join.group(), join.worker());
       case ResizeGroup resize -> new ShardMoves(resize.group(), null);
@@ -144,7 +145,7 @@ sealed interface Charge {
       case LockRelease _, ReleaseAfter _, RenewWithTtl _ -> FREE;
       case CancelWait _, ConfirmWaiter _, LockForce _, Transfer _ -> FREE;
       case RemoveWorker _ -> FREE;
-      case BreakDeadlock _, ForgetJob _ -> FREE;
+      case BreakDeadlock _, ForgetJob _, Command.PauseJob _, Command.FailStart _ -> FREE;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> FREE;
       case OpenSession _, RevertNodes _, ImportNodes _ -> EVENTS;
       case EditNodes edit -> edit.write().onlyRemoves() ? FREE : EVENTS;

@@ -38,6 +38,7 @@ import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Failure.LimitsContradict;
@@ -119,7 +120,7 @@ public final class EntryApplier {
     if (completed != null && ofEntry.command() instanceof AddPart last) {
       RequestParts.remove(draft, last);
     }
-    CommandTraits traits = CommandTraits.of(request.command());
+    CommandTraits traits = CommandTraits.of(request.command(), request.run());
     Supplier<Result> refusal = RequestBudget.refusalOf(draft, request, traits.budget());
     return refusal == null
         ? applyRequest(draft, request, traits)
@@ -157,8 +158,15 @@ public final class EntryApplier {
     draft.author = request.author();
     draft.run = draft.level >= Level.SEVENTH ? request.run() : RunInfo.NONE;
     int level = traits.level();
-    Result result =
-        draft.level < level ? new LevelTooLow(level) : executeWithinQuotas(draft, request, traits);
+    DueTime due = request.run().due();
+    Result result;
+    if (draft.level < level) {
+      result = new LevelTooLow(level);
+    } else if (due != null && !due.hasCome()) {
+      result = new Failure.NotDue(due.presentMillis());
+    } else {
+      result = executeWithinQuotas(draft, request, traits);
+    }
     draft.closeRevision();
     return result;
   }
@@ -205,6 +213,8 @@ public final class EntryApplier {
       case ReleaseAfter release -> GrantEnds.releaseAfter(draft, release);
       case RenewWithTtl renew -> GrantEnds.renew(draft, renew);
       case CancelWait cancel -> LockCommands.cancel(draft, cancel);
+      case Command.FailStart start -> JobRuns.failStart(draft, start);
+      case Command.PauseJob pause -> JobRuns.pause(draft, pause);
       case Command.ForgetJob forget -> JobRuns.forget(draft, forget.name());
       case BreakDeadlock broken -> LockCommands.breakDeadlock(draft, broken.cycle());
       case ConfirmWaiter answer -> WaiterConfirmation.answer(draft, answer);

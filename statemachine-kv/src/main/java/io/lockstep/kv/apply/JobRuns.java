@@ -1,6 +1,7 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.LeaseId;
@@ -10,17 +11,19 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.RunResult;
+import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.job.Run;
+import io.lockstep.kv.job.RunStart;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.Lock;
+import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.raft.bytes.Bytes;
-import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Records the runs of jobs, and the attempts that holders keep out. It refuses no grant. */
+/** Records the runs of jobs, and the attempts that holders keep out. */
 final class JobRuns {
   private JobRuns() {}
 
@@ -33,35 +36,129 @@ final class JobRuns {
     return new Result.Done();
   }
 
-  /** Makes a lock a job, if the request asks for that. Each later grant of it is a run. */
-  static void register(Draft draft, LockName lock) {
+  static Result pause(Draft draft, Command.PauseJob pause) {
+    Job job = draft.jobs.get(pause.name());
+    if (job == null) {
+      return new Failure.NameNotFound();
+    }
+    long until =
+        pause.untilMillis() > 0
+            ? pause.untilMillis()
+            : Math.min(job.pausedUntilMillis(), now(draft));
+    draft.jobs = draft.jobs.with(job.pausedUntil(until));
+    return new Result.Done();
+  }
+
+  /** Records nothing if another host has done the work of the same period, or does it now. */
+  static Result failStart(Draft draft, Command.FailStart failed) {
+    register(draft, failed.name());
+    RunResult stated = draft.run.result();
+    RunResult result =
+        stated.kind() == RunResult.Kind.FAILURE
+            ? stated
+            : new RunResult(RunResult.Kind.FAILURE, "");
+    LeaseId none = new LeaseId(draft.index, 0);
+    RunStart start = startOf(draft, false);
+    Run run = Run.started(none, 0, draft.run.owner(), failed.period(), start, now(draft));
+    change(
+        draft,
+        failed.name(),
+        job ->
+            job.runs().stream()
+                    .anyMatch(
+                        other ->
+                            (other.isRunning() || job.isGood(other)) && other.isForSameTimeAs(run))
+                ? job
+                : started(draft, job, run).ended(none, result, now(draft)));
+    return new Result.Done();
+  }
+
+  /** Notes a request for a lock, and makes the lock a job if the request asks for that. */
+  static void requested(Draft draft, LockName lock, TicketId ticket) {
     if (draft.run.isJob() && lock.kind() == LockKind.LOCK) {
       register(draft, new JobName(lock.text(), true));
     }
+    if (draft.level >= Level.EIGHTH) {
+      change(draft, lock, job -> job.requested(ticket, startOf(draft, !draft.run.isJob())));
+    }
+  }
+
+  private static RunStart startOf(Draft draft, boolean isByHand) {
+    DueTime due = draft.run.due();
+    if (due != null) {
+      return RunStart.of(due);
+    }
+    return isByHand ? RunStart.BY_HAND : RunStart.UNSCHEDULED;
   }
 
   private static void register(Draft draft, JobName name) {
-    long every = draft.run.everyMillis();
     if (draft.jobs.get(name) != null) {
-      change(draft, name, job -> every > 0 ? job.every(every) : job);
-    } else if (draft.level >= Level.SEVENTH
-        && draft.jobs.hasRoom(draft.limits.quotaBytes(), draft.author, every > 0)) {
-      draft.jobs = draft.jobs.with(new Job(name, draft.author, every, now(draft), null, List.of()));
+      change(draft, name, job -> job.stated(draft.run));
+    } else if (draft.level >= Level.SEVENTH) {
+      add(draft, Job.created(name, draft.author, now(draft)).stated(draft.run));
     }
+  }
+
+  private static void add(Draft draft, Job job) {
+    long quotaBytes = draft.limits.quotaBytes();
+    if (draft.jobs.hasRoom(quotaBytes, job.user(), job.isExpected())) {
+      draft.jobs = draft.jobs.with(job);
+    } else if (draft.level >= Level.EIGHTH) {
+      Job idle = draft.jobs.replaceable(quotaBytes, job.user(), job.isExpected());
+      draft.jobs =
+          idle == null ? draft.jobs.omittedAt(now(draft)) : draft.jobs.without(idle).with(job);
+    }
+  }
+
+  /** Records the schedule of a request that may be refused, so that a change counts at once. */
+  static void restate(Draft draft, JobName name) {
+    if (draft.run.due() != null) {
+      change(draft, name, job -> job.stated(draft.run));
+    }
+  }
+
+  /**
+   * The period whose state decides about a claim. That is its own, unless a run under another
+   * schedule has begun since the present due time: that run has done the work, or still does it.
+   */
+  static Bytes decidingPeriod(Draft draft, Command.ClaimOnce claim, OncePeriods once) {
+    DueTime due = draft.run.due();
+    Job job = due == null ? null : draft.jobs.get(new JobName(claim.name(), false));
+    if (due == null || job == null || due.isCatchUp() || once.has(claim.period())) {
+      return claim.period();
+    }
+    long id = due.schedule().id();
+    return job.runs().stream()
+        .filter(
+            run -> run.start().cause() == RunStart.Cause.REGULAR && run.start().scheduleId() != id)
+        .filter(run -> Math.max(run.startMillis(), run.start().dueMillis()) >= due.millis())
+        .filter(run -> run.startMillis() <= now(draft) && once.has(run.period()))
+        .map(Run::period)
+        .findFirst()
+        .orElse(claim.period());
   }
 
   static void granted(Draft draft, LockName lock, Grant grant) {
     change(
         draft,
         lock,
-        job ->
-            job.started(
-                Run.started(
-                    grant.lease(),
-                    grant.token(),
-                    grant.request().owner(),
-                    Bytes.EMPTY,
-                    now(draft))));
+        job -> {
+          RunStart start = job.startOf(grant.ticket());
+          String owner = grant.request().owner();
+          Run run =
+              Run.started(grant.lease(), grant.token(), owner, Bytes.EMPTY, start, now(draft));
+          return started(draft, job.withoutWaiter(grant.ticket()), run);
+        });
+  }
+
+  private static Job started(Draft draft, Job job, Run run) {
+    return draft.level < Level.EIGHTH
+        ? job.started(run, false)
+        : job.goodAtMost(now(draft)).started(run, true);
+  }
+
+  private static Job refusedBy(Draft draft, Job job, LeaseId holder) {
+    return draft.level < Level.EIGHTH ? job.refusedBy(holder) : job.refusedBy(holder, now(draft));
   }
 
   static void ended(Draft draft, LockName lock, Grant grant, GrantEnd end) {
@@ -76,6 +173,7 @@ final class JobRuns {
   }
 
   static void refused(Draft draft, LockName name) {
+    restate(draft, new JobName(name.text(), true));
     if (draft.run.waits()) {
       return;
     }
@@ -85,7 +183,7 @@ final class JobRuns {
     if (lock != null && holder != null && draft.level >= Level.SEVENTH) {
       draft.contention =
           draft.contention.withRefusals(lock.name(), draft.contention.refusalsOf(name) + 1);
-      change(draft, name, job -> job.refusedBy(holder.lease()));
+      change(draft, name, job -> refusedBy(draft, job, holder.lease()));
     }
   }
 
@@ -95,8 +193,13 @@ final class JobRuns {
     change(
         draft,
         name,
-        job ->
-            job.started(Run.started(lease, token, draft.run.owner(), claim.period(), now(draft))));
+        job -> {
+          RunStart start = startOf(draft, job.calendar() != null);
+          return started(
+              draft,
+              job,
+              Run.started(lease, token, draft.run.owner(), claim.period(), start, now(draft)));
+        });
   }
 
   /** Only the completion of its period makes a claim a success. */
@@ -114,14 +217,14 @@ final class JobRuns {
   static void claimRefused(Draft draft, Bytes name, LeaseId holder) {
     if (!draft.run.waits()) {
       draft.refused = new EntryApplier.Busy(ObjectKind.ONCE, name);
-      change(draft, new JobName(name, false), job -> job.refusedBy(holder));
+      change(draft, new JobName(name, false), job -> refusedBy(draft, job, holder));
     }
   }
 
-  /** A job with a period outlasts its periods, because it is expected to run again. */
+  /** A job with a schedule or an interval outlasts its periods. */
   static void periodsRemoved(Draft draft, Bytes name) {
     Job job = draft.jobs.get(new JobName(name, false));
-    if (job != null && job.everyMillis() == 0) {
+    if (job != null && !job.isExpected()) {
       draft.jobs = draft.jobs.without(job);
     }
   }

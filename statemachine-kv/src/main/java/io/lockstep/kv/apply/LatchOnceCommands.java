@@ -1,11 +1,13 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.ArriveLatch;
 import io.lockstep.kv.command.Command.ClaimOnce;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.OfLatchesAndPeriods;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
+import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.ClaimLost;
 import io.lockstep.kv.command.Failure.KeyLengthInvalid;
@@ -16,6 +18,7 @@ import io.lockstep.kv.command.Failure.PeriodDone;
 import io.lockstep.kv.command.Failure.PeriodRunning;
 import io.lockstep.kv.command.Failure.SizeDiffers;
 import io.lockstep.kv.command.GuardKind;
+import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result;
@@ -47,6 +50,7 @@ final class LatchOnceCommands {
       case ClaimOnce claim -> claim(draft, claim);
       case FinishOnce finish -> finish(draft, finish);
       case RemoveOnce remove -> removeOnce(draft, remove.name());
+      case Command.ReopenPeriod reopen -> reopen(draft, reopen);
     };
   }
 
@@ -89,15 +93,17 @@ final class LatchOnceCommands {
       return refusal;
     }
     OncePeriods once = draft.latchesAndPeriods.once(claim.name());
-    Long done = once.done().get(claim.period());
+    Bytes period = JobRuns.decidingPeriod(draft, claim, once);
+    JobRuns.restate(draft, new JobName(claim.name(), false));
+    Long done = once.done().get(period);
     if (done != null) {
-      return new PeriodDone(done);
+      return new PeriodDone(done, dueMillis(draft));
     }
-    Claimed running = once.running().get(claim.period());
+    Claimed running = once.running().get(period);
     if (running != null) {
       long expiresIn = draft.leases.require(running.lease()).expiresInMillis(draft.now);
       JobRuns.claimRefused(draft, claim.name(), running.lease());
-      return new PeriodRunning(running.token(), expiresIn);
+      return new PeriodRunning(running.token(), expiresIn, dueMillis(draft));
     }
     refusal =
         draft.growthRefusal(
@@ -125,7 +131,21 @@ final class LatchOnceCommands {
     }
     JobRuns.claimed(draft, claim, id, token);
     draft.onceChanged(OnceChange.CLAIMED, claim.name(), claim.period(), token);
-    return new PeriodClaimed(token, id, lease.ttlMillis(), lease.expiresInMillis(draft.now));
+    return new PeriodClaimed(
+        token, id, lease.ttlMillis(), lease.expiresInMillis(draft.now), dueMillis(draft));
+  }
+
+  private static long dueMillis(Draft draft) {
+    DueTime due = draft.run.due();
+    return due == null ? 0 : due.millis();
+  }
+
+  private static Result reopen(Draft draft, Command.ReopenPeriod reopen) {
+    if (!draft.latchesAndPeriods.once(reopen.name()).done().contains(reopen.period())) {
+      return new NameNotFound();
+    }
+    draft.latchesAndPeriods = draft.latchesAndPeriods.reopened(reopen.name(), reopen.period());
+    return new Done();
   }
 
   private static Result finish(Draft draft, FinishOnce finish) {

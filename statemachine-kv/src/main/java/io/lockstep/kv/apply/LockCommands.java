@@ -336,8 +336,8 @@ final class LockCommands {
     if (refusal != null) {
       return refusal;
     }
-    JobRuns.register(draft, lock.name());
     Waiter waiter = newWaiter(draft, acquire, lock.name());
+    JobRuns.requested(draft, lock.name(), waiter.ticket());
     draft.intents = draft.intents.with(waiter.ticket(), acquire.intent());
     if (free) {
       LockGrants.grantAtOnce(draft, lock, waiter);

@@ -109,7 +109,7 @@ final class MultiLocks {
     }
     TicketId ticket = new TicketId(draft.index, acquire.nonce());
     draft.intents = draft.intents.with(ticket, acquire.intent());
-    names.forEach(name -> JobRuns.register(draft, name));
+    names.forEach(name -> JobRuns.requested(draft, name, ticket));
     for (LockName name : names) {
       Lock known = draft.locks.get(name);
       Lock lock = known == null ? Lock.unheld(name) : known;

@@ -184,6 +184,8 @@ public final class Needs {
       case Command.SetQuota _, RetireBackups _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));
+      case Command.FailStart(JobName job, _) -> name(job.kind(), Verb.WRITE, job.text());
+      case Command.PauseJob(JobName job, _) -> name(job.kind(), Verb.ADMIN, job.text());
       case Command.ForgetJob(JobName job) -> name(job.kind(), Verb.ADMIN, job.text());
       case ConfirmWaiter _, ServerAlive _, ServerGone _, BreakDeadlock _ ->
           out.accept(new Need.OnlyNodes());
@@ -247,6 +249,7 @@ public final class Needs {
       case RemoveLatch remove -> name(ObjectKind.LATCH, Verb.ADMIN, remove.name());
       case ClaimOnce claim -> name(ObjectKind.ONCE, Verb.WRITE, claim.name());
       case FinishOnce finish -> name(ObjectKind.ONCE, Verb.WRITE, finish.name());
+      case Command.ReopenPeriod reopen -> name(ObjectKind.ONCE, Verb.ADMIN, reopen.name());
       case RemoveOnce remove -> name(ObjectKind.ONCE, Verb.ADMIN, remove.name());
     }
   }

@@ -129,7 +129,10 @@ final class OverdueDependencies {
       case Command.LockRelease release -> grant(release.name(), release.grant());
       case Command.ReleaseAfter release -> grant(release.name(), release.grant());
       case Command.RenewWithTtl renew -> renewal(renew.renewal());
-      case Command.ForgetJob _ -> {}
+      case Command.ForgetJob _,
+          Command.PauseJob _,
+          Command.FailStart _,
+          Command.ReopenPeriod _ -> {}
       case Command.BreakDeadlock broken -> ticket(broken.cycle().first().ticket());
       case Command.CancelWait cancel -> ticket(cancel.ticket());
       case Command.ConfirmWaiter answer -> {

@@ -110,6 +110,8 @@ public final class Removals {
       case RemovePool(Bytes pool) -> Objects.equals(pool, state.workers().pools(pool).nextKey());
       case RemoveLatch remove -> table.latch(remove.name()) != null;
       case FinishOnce finish -> table.once(finish.name()).periodOfClaim(finish.token()) != null;
+      case Command.ReopenPeriod reopen ->
+          table.once(reopen.name()).done().contains(reopen.period());
       case RemoveOnce remove -> !table.once(remove.name()).done().isEmpty();
       case ReleaseShards release -> hasMovingShard(state, release);
       case RemoveWorker remove -> hasWorker(state, remove);
@@ -123,7 +125,7 @@ public final class Removals {
       case ArriveLatch _, ClaimOnce _ -> false;
       case JoinGroup _, ResizeGroup _ -> false;
       case Command.ForgetJob forget -> state.jobs().get(forget.name()) != null;
-      case BreakDeadlock _ -> false;
+      case BreakDeadlock _, Command.PauseJob _, Command.FailStart _ -> false;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> false;
       case CloseSession close -> state.tree().session(close.session()) != null;
       // The command may stop after its first write.

@@ -366,7 +366,7 @@ public record State(
       digest.add(intents.digest());
     }
     if (level >= Level.SEVENTH) {
-      digest.add(jobs.jobs().digest()).add(contention.digest());
+      digest.add(jobs.digest()).add(contention.digest());
     }
     if (!backups.isEmpty()) {
       digest.add(backups.digest());

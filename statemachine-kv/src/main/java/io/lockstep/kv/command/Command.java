@@ -351,6 +351,22 @@ public sealed interface Command {
   /** Removes a job and its runs. Its lock or its periods stay as they are. */
   record ForgetJob(JobName name) implements Command {}
 
+  /**
+   * Records a run of a job that could not begin. It takes no grant, so it keeps out no other host.
+   *
+   * @param period empty for a lock, and with a schedule
+   */
+  record FailStart(JobName name, Bytes period) implements Command {}
+
+  /**
+   * Silences the reports about a job.
+   *
+   * @param untilMillis a time of the wall clock; 0 ends the pause now
+   */
+  record PauseJob(JobName name, long untilMillis) implements Command {
+    public static final long NO_END = Request.WALL_MILLIS_MAX;
+  }
+
   /** Announces the URL at which clients reach a member. */
   record AnnounceAddress(NodeId member, String url) implements Command {}
 
@@ -458,6 +474,9 @@ public sealed interface Command {
 
   /** Lets all finished periods of a name be claimed again. Refused while one is claimed. */
   record RemoveOnce(Bytes name) implements OfLatchesAndPeriods {}
+
+  /** Forgets that one period is finished, so that it can be claimed again. */
+  record ReopenPeriod(Bytes name, Bytes period) implements OfLatchesAndPeriods {}
 
   /** Commands for a schedule of backups. Its name must pass {@link BackupLimits#isName}. */
   sealed interface OfBackups extends Command {}

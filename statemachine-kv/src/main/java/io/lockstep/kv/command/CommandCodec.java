@@ -108,6 +108,10 @@ final class CommandCodec {
       case ServerAlive alive -> FieldCodec.write(out.u8(10), alive.server());
       case Command.ForgetJob(JobName job) ->
           out.u8(LatchOnceCodec.FORGET_JOB).bytes(job.text()).bool(job.isLock());
+      case Command.FailStart(JobName job, Bytes period) ->
+          out.u8(LatchOnceCodec.FAIL_START).bytes(job.text()).bool(job.isLock()).bytes(period);
+      case Command.PauseJob(JobName job, long until) ->
+          out.u8(LatchOnceCodec.PAUSE_JOB).bytes(job.text()).bool(job.isLock()).varint(until);
       case BreakDeadlock(Cycle cycle) -> cycle.write(out.u8(LockCodec.BREAK_DEADLOCK));
       case ServerGone gone -> FieldCodec.write(out.u8(LockCodec.SERVER_GONE), gone.server());
       case AnnounceAddress(NodeId member, String url) ->
@@ -174,6 +178,8 @@ final class CommandCodec {
           LockRequestCodec.read(in, tag);
       case LockCodec.CONFIRM_WAITER -> LockCodec.readConfirmWaiter(in);
       case LatchOnceCodec.FORGET_JOB -> new Command.ForgetJob(new JobName(in.bytes(), in.bool()));
+      case LatchOnceCodec.FAIL_START -> LatchOnceCodec.readFailStart(in);
+      case LatchOnceCodec.PAUSE_JOB -> LatchOnceCodec.readPause(in);
       case LockCodec.BREAK_DEADLOCK -> new BreakDeadlock(Cycle.read(in));
       case LockCodec.FORCE -> LockCodec.readForce(in);
       case 48 -> new NamedLeaseGrant(FieldCodec.millis(in), in.i64());

@@ -9,6 +9,7 @@ import static io.lockstep.kv.command.CommandTraits.Effect.RELEASES;
 import static io.lockstep.kv.command.CommandTraits.Effect.RENEWS;
 import static io.lockstep.kv.command.CommandTraits.Enforcement.ALWAYS;
 import static io.lockstep.kv.command.CommandTraits.Enforcement.BY_MODE;
+import static io.lockstep.kv.command.Level.EIGHTH;
 import static io.lockstep.kv.command.Level.FIFTH;
 import static io.lockstep.kv.command.Level.FIRST;
 import static io.lockstep.kv.command.Level.FOURTH;
@@ -87,6 +88,11 @@ public record CommandTraits(
         : traits;
   }
 
+  /** The row of a command with the statements of its request. A schedule raises its level. */
+  public static CommandTraits of(Command command, RunInfo run) {
+    return of(command).from(EIGHTH, run.due() != null);
+  }
+
   public boolean grows() {
     return effect == GROWS;
   }
@@ -148,6 +154,10 @@ public record CommandTraits(
           row(16, SIXTH, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.ForgetJob _ ->
           row(17, SEVENTH, REMOVE, DELETES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case Command.FailStart _ ->
+          row(18, EIGHTH, WRITE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case Command.PauseJob _ ->
+          row(18, EIGHTH, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.OfBackups c -> ofBackups(c);
       case Command.ServerAlive _ ->
           row(1, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
@@ -212,6 +222,8 @@ public record CommandTraits(
               .from(SIXTH, c.maxHoldMillis() > 0);
       case Command.FinishOnce _ ->
           row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case Command.ReopenPeriod _ ->
+          row(18, EIGHTH, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.RemoveOnce _ ->
           row(8, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
     };

@@ -279,10 +279,25 @@ public sealed interface Failure extends Result {
    * @param token the token of the existing claim
    * @param expiresInMillis the remaining time of its lease
    */
-  record PeriodRunning(long token, long expiresInMillis) implements OfPrimitives {}
+  record PeriodRunning(long token, long expiresInMillis, long dueMillis) implements OfPrimitives {
+    public PeriodRunning(long token, long expiresInMillis) {
+      this(token, expiresInMillis, 0);
+    }
+  }
 
   /** The work of the period is done; it was claimed under {@code token}. */
-  record PeriodDone(long token) implements OfPrimitives {}
+  record PeriodDone(long token, long dueMillis) implements OfPrimitives {
+    public PeriodDone(long token) {
+      this(token, 0);
+    }
+  }
+
+  /**
+   * The request names a due time that has not come.
+   *
+   * @param presentMillis the present due time; 0 if the leader could not compute it
+   */
+  record NotDue(long presentMillis) implements OfPrimitives {}
 
   /** No valid claim has this token. */
   record ClaimLost(long token) implements OfPrimitives {}

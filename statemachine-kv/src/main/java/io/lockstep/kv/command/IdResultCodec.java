@@ -47,7 +47,8 @@ final class IdResultCodec {
       }
       case LatchState(long parties, long arrived) -> out.u8(164).varint(parties).varint(arrived);
       case PeriodClaimed claimed -> {
-        FieldCodec.write(out.u8(165).varint(claimed.token()), claimed.lease());
+        FieldCodec.write(
+            tag(out, 165, 168, claimed.dueMillis()).varint(claimed.token()), claimed.lease());
         out.varint(claimed.ttlMillis()).varint(claimed.expiresInMillis());
       }
       case PeriodFinished(long token) -> out.u8(166).varint(token);
@@ -62,13 +63,40 @@ final class IdResultCodec {
       case SizeDiffers(long given, long stored) -> out.u8(178).varint(given).varint(stored);
       case PoolExhausted(long limit, long retry) -> out.u8(179).varint(limit).varint(retry);
       case LatchNotFound() -> out.u8(180);
-      case PeriodRunning(long token, long expiresIn) -> out.u8(181).varint(token).varint(expiresIn);
-      case PeriodDone(long token) -> out.u8(182).varint(token);
+      case PeriodRunning(long token, long expiresIn, long due) ->
+          tag(out, 181, 187, due).varint(token).varint(expiresIn);
+      case PeriodDone(long token, long due) -> tag(out, 182, 188, due).varint(token);
+      case Failure.NotDue(long present) -> out.u8(189).varint(present);
       case ClaimLost(long token) -> out.u8(183).varint(token);
       case Failure.TooManySchedules(long limit) -> out.u8(186).varint(limit);
       case NameNotFound() -> out.u8(184);
       case NameInUse(long count, long retry) -> out.u8(185).varint(count).varint(retry);
     }
+  }
+
+  /** A result with a due time has a tag of its own, which that time follows. */
+  private static ByteWriter tag(ByteWriter out, int plain, int withDue, long dueMillis) {
+    return dueMillis == 0 ? out.u8(plain) : out.u8(withDue).varint(dueMillis);
+  }
+
+  private static long readDue(ByteReader in) {
+    long millis = FieldCodec.number(in, Request.WALL_MILLIS_MAX);
+    if (millis == 0) {
+      throw new Malformed("a due time is 0");
+    }
+    return millis;
+  }
+
+  private static PeriodClaimed readClaimed(ByteReader in, long due) {
+    return new PeriodClaimed(in.varint(), FieldCodec.leaseId(in), in.varint(), in.varint(), due);
+  }
+
+  private static PeriodRunning readRunning(ByteReader in, long due) {
+    return new PeriodRunning(in.varint(), in.varint(), due);
+  }
+
+  private static PeriodDone readDone(ByteReader in, long due) {
+    return new PeriodDone(in.varint(), due);
   }
 
   static Result.OfPrimitives readSuccess(int tag, ByteReader in) {
@@ -84,7 +112,8 @@ final class IdResultCodec {
               in.varint(),
               in.varint());
       case 164 -> new LatchState(in.varint(), in.varint());
-      case 165 -> new PeriodClaimed(in.varint(), FieldCodec.leaseId(in), in.varint(), in.varint());
+      case 165 -> readClaimed(in, 0);
+      case 168 -> readClaimed(in, readDue(in));
       case 166 -> new PeriodFinished(in.varint());
       case 167 -> BackupCodec.readPeriod(in);
       default -> throw new Malformed("unknown result " + tag);
@@ -98,8 +127,11 @@ final class IdResultCodec {
       case 178 -> new SizeDiffers(in.varint(), in.varint());
       case 179 -> new PoolExhausted(in.varint(), in.varint());
       case 180 -> new LatchNotFound();
-      case 181 -> new PeriodRunning(in.varint(), in.varint());
-      case 182 -> new PeriodDone(in.varint());
+      case 181 -> readRunning(in, 0);
+      case 187 -> readRunning(in, readDue(in));
+      case 182 -> readDone(in, 0);
+      case 188 -> readDone(in, readDue(in));
+      case 189 -> new Failure.NotDue(FieldCodec.number(in, Request.WALL_MILLIS_MAX));
       case 183 -> new ClaimLost(in.varint());
       case 184 -> new NameNotFound();
       case 185 -> new NameInUse(in.varint(), in.varint());

@@ -18,6 +18,8 @@ import io.lockstep.raft.bytes.Bytes;
 final class LatchOnceCodec {
   static final int FIRST_TAG = 80;
   static final int FORGET_JOB = 87;
+  static final int PAUSE_JOB = 88;
+  static final int FAIL_START = 91;
 
   private LatchOnceCodec() {}
 
@@ -29,6 +31,7 @@ final class LatchOnceCodec {
       case ClaimOnce claim -> writeClaim(out, claim);
       case FinishOnce(Bytes name, long token) -> out.u8(83).bytes(name).varint(token);
       case RemoveOnce(Bytes name) -> out.u8(84).bytes(name);
+      case Command.ReopenPeriod(Bytes name, Bytes period) -> out.u8(89).bytes(name).bytes(period);
     }
   }
 
@@ -40,8 +43,20 @@ final class LatchOnceCodec {
       case 84 -> new RemoveOnce(in.bytes());
       case 85 -> readClaim(in, 0);
       case 86 -> readClaim(in, readMaxHold(in));
+      case 89 ->
+          new Command.ReopenPeriod(in.bytes(), FieldCodec.bytes(in, Limits.PERIOD_BYTES_MAX));
       default -> throw new Malformed("unknown command " + tag);
     };
+  }
+
+  static Command.FailStart readFailStart(ByteReader in) {
+    return new Command.FailStart(
+        new JobName(Fields.name(in), in.bool()), FieldCodec.bytes(in, Limits.PERIOD_BYTES_MAX));
+  }
+
+  static Command.PauseJob readPause(ByteReader in) {
+    return new Command.PauseJob(
+        new JobName(in.bytes(), in.bool()), FieldCodec.number(in, Command.PauseJob.NO_END));
   }
 
   private static void writeClaim(ByteWriter out, ClaimOnce claim) {

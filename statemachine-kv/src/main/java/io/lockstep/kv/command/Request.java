@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record Request(
     String principal, @Nullable RequestKey key, Command command, long wallMillis, RunInfo run) {
   /** The greatest wall-clock time that a request can carry. Part of the format. */
-  static final long WALL_MILLIS_MAX = 1L << 44;
+  public static final long WALL_MILLIS_MAX = 1L << 44;
 
   public Request(String principal, @Nullable RequestKey key, Command command, long wallMillis) {
     this(principal, key, command, wallMillis, RunInfo.NONE);

@@ -26,6 +26,9 @@ public final class RequestCodec {
   /** The first format that can have a {@link RunInfo}. */
   private static final int WITH_RUN = Level.formatMax(Level.SEVENTH);
 
+  /** The first format that can have a {@link DueTime}. */
+  private static final int WITH_DUE = Level.formatMax(Level.EIGHTH);
+
   private static final int KEY_TEXT_BYTES_MAX = 128;
   private static final int FINGERPRINT_BYTES_MAX = 64;
 
@@ -64,10 +67,15 @@ public final class RequestCodec {
       out.bool(!request.run().isNone());
     }
     if (!request.run().isNone()) {
-      request.run().write(out);
+      request.run().write(out, format >= WITH_DUE);
     }
     CommandCodec.write(out, request.command());
     return out.toBytes();
+  }
+
+  /** Whether an encoded request without a wall clock can have a {@link DueTime}. */
+  public static boolean mayHaveDueTime(Bytes payload) {
+    return !payload.isEmpty() && payload.at(0) >= WITH_DUE;
   }
 
   /** Adds the leader's wall clock to an encoded request that has none, without decoding it. */
@@ -138,7 +146,8 @@ public final class RequestCodec {
     }
     String principal = FieldCodec.text(in);
     RequestKey key = in.bool() ? readKey(in) : null;
-    RunInfo run = format >= WITH_RUN && in.bool() ? RunInfo.read(in) : RunInfo.NONE;
+    RunInfo run =
+        format >= WITH_RUN && in.bool() ? RunInfo.read(in, format >= WITH_DUE) : RunInfo.NONE;
     Request request = new Request(principal, key, CommandCodec.read(in), wallMillis, run);
     in.end();
     if (formatOf(request) != format) {
@@ -158,6 +167,7 @@ public final class RequestCodec {
 
   private static int formatOf(Request request) {
     return Math.max(
-        CommandTraits.of(request.command()).format(), request.run().isNone() ? 0 : WITH_RUN);
+        CommandTraits.of(request.command(), request.run()).format(),
+        request.run().isNone() ? 0 : WITH_RUN);
   }
 }

@@ -267,11 +267,17 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   }
 
   /** The client has claimed the work of the period. The claim lasts as long as the lease. */
-  record PeriodClaimed(long token, LeaseId lease, long ttlMillis, long expiresInMillis)
+  record PeriodClaimed(
+      long token, LeaseId lease, long ttlMillis, long expiresInMillis, long dueMillis)
       implements OfPrimitives {
+    /** The claim of a request without a schedule, which has no due time. */
+    public PeriodClaimed(long token, LeaseId lease, long ttlMillis, long expiresInMillis) {
+      this(token, lease, ttlMillis, expiresInMillis, 0);
+    }
+
     /** Returns this result with another remaining time of the lease. */
     public PeriodClaimed expiringIn(long millis) {
-      return new PeriodClaimed(token, lease, ttlMillis, millis);
+      return new PeriodClaimed(token, lease, ttlMillis, millis, dueMillis);
     }
   }
 

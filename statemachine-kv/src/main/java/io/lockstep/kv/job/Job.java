@@ -1,20 +1,28 @@
 package io.lockstep.kv.job;
 
+import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.RunInfo;
 import io.lockstep.kv.command.RunResult;
+import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.Digest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent runs of a job. Its times are those of the leader's wall clock.
+ * The recent runs of a job. Its times are those of the leader's wall clock. Below level 8 it has no
+ * calendar, no pause and no waiters.
  *
  * @param user the user whose request has created it
  * @param everyMillis the period in which it must succeed; 0 if no client has stated one
  * @param goodMillis the end of its last good run, or else its creation
- * @param runs in the order of their starts
+ * @param runs in the order of their starts in the log
+ * @param calendar null unless it has a schedule. A job has a schedule or an interval, never both
+ * @param pausedUntilMillis the end of its last pause; 0 if it has had none
+ * @param waiters the last requests for its lock that begin no regular run
  */
 public record Job(
     JobName name,
@@ -22,26 +30,102 @@ public record Job(
     long everyMillis,
     long goodMillis,
     @Nullable Run lastSuccess,
-    List<Run> runs) {
+    List<Run> runs,
+    @Nullable JobCalendar calendar,
+    long pausedUntilMillis,
+    List<Waiter> waiters) {
   public static final int RUNS_MAX = 50;
+  public static final int WAITERS_MAX = 8;
+
+  /** A request for the lock of a job, and how its run will begin. */
+  public record Waiter(TicketId ticket, RunStart start) {}
 
   public Job {
     runs = List.copyOf(runs);
+    waiters = List.copyOf(waiters);
   }
 
-  public Job every(long millis) {
-    return new Job(name, user, millis, goodMillis, lastSuccess, runs);
+  public static Job created(JobName name, String user, long now) {
+    return new Job(name, user, 0, now, null, List.of(), null, 0, List.of());
   }
 
-  /** Of too many runs it drops the oldest that has ended, so that a hung run stays visible. */
-  public Job started(Run run) {
+  /** The job after a client has stated its interval or its schedule. */
+  public Job stated(RunInfo info) {
+    DueTime due = info.due();
+    if (due == null && info.everyMillis() == 0) {
+      return this;
+    }
+    JobCalendar stated = due == null ? null : JobCalendar.after(calendar, due);
+    return new Job(
+        name,
+        user,
+        info.everyMillis(),
+        goodMillis,
+        lastSuccess,
+        runs,
+        stated,
+        pausedUntilMillis,
+        waiters);
+  }
+
+  /** Whether a schedule or an interval says that it will run again. */
+  public boolean isExpected() {
+    return everyMillis > 0 || calendar != null;
+  }
+
+  public Job pausedUntil(long millis) {
+    return new Job(
+        name, user, everyMillis, goodMillis, lastSuccess, runs, calendar, millis, waiters);
+  }
+
+  /** Remembers how the run of a request for the lock will begin, unless that is the usual way. */
+  public Job requested(TicketId ticket, RunStart start) {
+    if (start.equals(usualStart())) {
+      return this;
+    }
+    List<Waiter> kept =
+        new ArrayList<>(waiters.subList(waiters.size() == WAITERS_MAX ? 1 : 0, waiters.size()));
+    kept.add(new Waiter(ticket, start));
+    return withWaiters(kept);
+  }
+
+  /** How the run of a request for the lock begins. */
+  public RunStart startOf(TicketId ticket) {
+    return waiters.stream()
+        .filter(waiter -> waiter.ticket().equals(ticket))
+        .map(Waiter::start)
+        .findFirst()
+        .orElseGet(this::usualStart);
+  }
+
+  public Job withoutWaiter(TicketId ticket) {
+    return withWaiters(waiters.stream().filter(one -> !one.ticket().equals(ticket)).toList());
+  }
+
+  private RunStart usualStart() {
+    return calendar == null
+        ? RunStart.UNSCHEDULED
+        : new RunStart(RunStart.Cause.REGULAR, calendar.presentMillis(), calendar.schedule().id());
+  }
+
+  /**
+   * Of too many runs it drops the oldest that has ended, so that a hung run stays visible.
+   *
+   * @param keepsLatest whether the run for the latest time stays too, so that a long catch-up hides
+   *     no failure
+   */
+  public Job started(Run run, boolean keepsLatest) {
     List<Run> kept = new ArrayList<>(runs);
     if (kept.size() == RUNS_MAX) {
+      Run latest = keepsLatest ? latestEnded(_ -> true) : null;
       kept.remove(
-          runs.stream().filter(old -> !old.isRunning()).findFirst().orElse(runs.getFirst()));
+          runs.stream()
+              .filter(old -> !old.isRunning() && !old.equals(latest))
+              .findFirst()
+              .orElse(runs.getFirst()));
     }
     kept.add(run);
-    return new Job(name, user, everyMillis, goodMillis, lastSuccess, kept);
+    return withRuns(goodMillis, lastSuccess, kept);
   }
 
   /** Ends the run of a lease, if it still runs. */
@@ -51,22 +135,30 @@ public record Job(
       return this;
     }
     Run ended = run.ended(result, now);
-    return new Job(
-        name,
-        user,
-        everyMillis,
-        isGood(ended) ? now : goodMillis,
-        result.kind() == RunResult.Kind.SUCCESS ? ended : lastSuccess,
+    boolean counts = !run.isByHand();
+    return withRuns(
+        counts && isGood(ended) ? now : goodMillis,
+        counts && result.kind() == RunResult.Kind.SUCCESS ? ended : lastSuccess,
         replace(run, ended));
   }
 
-  /** Counts a start that the run of this lease has kept out. */
+  /** Undoes the effect of a leader whose clock was ahead: the job could not be late until then. */
+  public Job goodAtMost(long now) {
+    return goodMillis <= now ? this : withRuns(now, lastSuccess, runs);
+  }
+
+  /** Counts a start that the run of this lease has kept out, without its time. */
   public Job refusedBy(LeaseId lease) {
+    Run run = runOf(lease);
+    return run == null ? this : withRuns(goodMillis, lastSuccess, replace(run, run.withRefusal()));
+  }
+
+  /** Counts a start that the run of this lease has kept out. */
+  public Job refusedBy(LeaseId lease, long now) {
     Run run = runOf(lease);
     return run == null
         ? this
-        : new Job(
-            name, user, everyMillis, goodMillis, lastSuccess, replace(run, run.withRefusal()));
+        : withRuns(goodMillis, lastSuccess, replace(run, run.withRefusal(now)));
   }
 
   /** The present run of a lease; null if it has none. */
@@ -77,36 +169,46 @@ public record Job(
         .orElse(null);
   }
 
-  /** The oldest run that still runs, or else the one that has ended last. */
-  public @Nullable Run current() {
-    return runs.stream().filter(Run::isRunning).findFirst().orElse(lastEnded());
-  }
-
-  /** The run that has ended last, unless it was good. */
-  public @Nullable Run failure() {
-    Run last = lastEnded();
-    return last == null || isGood(last) ? null : last;
-  }
-
-  /** Whether a whole period has passed without a good run. Periods count from 1970. */
-  public boolean isLate(long now) {
-    return everyMillis > 0 && now / everyMillis - goodMillis / everyMillis > 1;
-  }
-
-  private @Nullable Run lastEnded() {
-    Run last = null;
+  /**
+   * The ended run that has begun last in the log, without those by hand and those that have caught
+   * up on an earlier time.
+   *
+   * @param hasCome whether the time of a run has come. A run for a future time hides no later run
+   */
+  public @Nullable Run latestEnded(Predicate<Run> hasCome) {
+    Run latest = null;
     for (Run run : runs) {
-      if (!run.isRunning() && (last == null || run.endMillis() >= last.endMillis())) {
-        last = run;
+      if (!run.isRunning()
+          && !run.isByHand()
+          && (latest == null || !run.isForEarlierTimeThan(latest) || !hasCome.test(latest))) {
+        latest = run;
       }
     }
-    return last;
+    return latest;
   }
 
-  /** A release without a result counts, because a client such as ShedLock cannot give one. */
-  private boolean isGood(Run run) {
+  /** A release without a result counts, because a client such as ShedLock may not give one. */
+  public boolean isGood(Run run) {
     return run.result().kind() == RunResult.Kind.SUCCESS
         || (name.isLock() && !run.result().isKnown());
+  }
+
+  private Job withRuns(long good, @Nullable Run success, List<Run> changed) {
+    return new Job(
+        name, user, everyMillis, good, success, changed, calendar, pausedUntilMillis, waiters);
+  }
+
+  private Job withWaiters(List<Waiter> changed) {
+    return new Job(
+        name,
+        user,
+        everyMillis,
+        goodMillis,
+        lastSuccess,
+        runs,
+        calendar,
+        pausedUntilMillis,
+        changed);
   }
 
   private List<Run> replace(Run before, Run after) {
@@ -120,6 +222,13 @@ public record Job(
     if (lastSuccess != null) {
       lastSuccess.addTo(digest);
     }
+    if (calendar != null) {
+      calendar.addTo(digest);
+    }
+    if (pausedUntilMillis > 0) {
+      digest.add(pausedUntilMillis);
+    }
+    waiters.forEach(waiter -> waiter.start().addTo(digest).addNullable(waiter.ticket()));
     return digest.value();
   }
 }

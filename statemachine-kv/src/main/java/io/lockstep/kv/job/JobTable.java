@@ -4,16 +4,30 @@ import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RunResult;
+import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.quota.UserCounts;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** All jobs. The table counts against no quota, so that it never causes the refusal of a grant. */
-public record JobTable(OrderedMap<JobName, Job> jobs, UserCounts byUser) {
+/**
+ * All jobs. The table counts against no quota, so that it never causes the refusal of a grant.
+ *
+ * @param omittedMillis when the table last had no room for a new job; 0 if never, and below level 8
+ */
+public record JobTable(
+    OrderedMap<JobName, Job> jobs,
+    UserCounts byUser,
+    OrderedMap<IdleJob, JobName> idle,
+    long omittedMillis) {
   public static final JobTable EMPTY =
-      new JobTable(OrderedMap.natural((_, job) -> job.digest()), UserCounts.ZERO);
+      new JobTable(
+          OrderedMap.natural((_, job) -> job.digest()),
+          UserCounts.ZERO,
+          OrderedMap.natural((_, _) -> 0),
+          0);
 
   /** The largest job takes about a twelfth of this. */
   private static final long QUOTA_BYTES_PER_JOB = 512 << 10;
@@ -30,22 +44,62 @@ public record JobTable(OrderedMap<JobName, Job> jobs, UserCounts byUser) {
    * last quarter of the room free, because a program may use each name of {@code once} only once.
    */
   public boolean hasRoom(long quotaBytes, String user, boolean hasPeriod) {
+    int room = room(quotaBytes, hasPeriod);
+    return jobs.size() < room && isBelowShare(user, room);
+  }
+
+  /**
+   * The idle job whose place a new job of {@code user} can take; null if there is none. It is one
+   * of that user if possible.
+   */
+  public @Nullable Job replaceable(long quotaBytes, String user, boolean hasPeriod) {
+    IdleJob own =
+        idle.cursor(new IdleJob(user, false, 0, new JobName(Bytes.EMPTY, false))).nextKey();
+    IdleJob any = isBelowShare(user, room(quotaBytes, hasPeriod)) ? idle.firstKey() : null;
+    IdleJob found = own != null && own.user().equals(user) ? own : any;
+    return found == null ? null : jobs.get(found.name());
+  }
+
+  private static int room(long quotaBytes, boolean hasPeriod) {
     int all =
         quotaBytes == 0
             ? JOBS_MAX
             : Math.clamp(quotaBytes / QUOTA_BYTES_PER_JOB, JOBS_MIN, JOBS_MAX);
-    int room = hasPeriod ? all : all / 4 * 3;
-    return jobs.size() < room
-        && (user.equals(Principal.ANONYMOUS.user()) || byUser.of(user) < room / 4);
+    return hasPeriod ? all : all / 4 * 3;
+  }
+
+  private boolean isBelowShare(String user, int room) {
+    return user.equals(Principal.ANONYMOUS.user()) || byUser.of(user) < room / 4;
   }
 
   public JobTable with(Job job) {
+    Job before = jobs.get(job.name());
+    IdleJob entry = IdleJob.of(job);
     return new JobTable(
-        jobs.put(job.name(), job), jobs.contains(job.name()) ? byUser : byUser.plus(job.user(), 1));
+        jobs.put(job.name(), job),
+        before != null ? byUser : byUser.plus(job.user(), 1),
+        entry == null ? idleWithout(before) : idleWithout(before).put(entry, job.name()),
+        omittedMillis);
   }
 
   public JobTable without(Job job) {
-    return new JobTable(jobs.remove(job.name()), byUser.plus(job.user(), -1));
+    return new JobTable(
+        jobs.remove(job.name()), byUser.plus(job.user(), -1), idleWithout(job), omittedMillis);
+  }
+
+  private OrderedMap<IdleJob, JobName> idleWithout(@Nullable Job job) {
+    IdleJob entry = IdleJob.of(job);
+    return entry == null ? idle : idle.remove(entry);
+  }
+
+  public JobTable omittedAt(long millis) {
+    return new JobTable(jobs, byUser, idle, millis);
+  }
+
+  public long digest() {
+    return omittedMillis == 0
+        ? jobs.digest()
+        : new Digest(omittedMillis).add(jobs.digest()).value();
   }
 
   /** Ends the runs whose grants a restore has ended. */

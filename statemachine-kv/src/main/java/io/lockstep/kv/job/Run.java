@@ -8,8 +8,12 @@ import io.lockstep.raft.bytes.Bytes;
 /**
  * One grant of a job. Its times are those of the leader's wall clock.
  *
+ * @param token 0 if the run could not begin
  * @param period empty for a lock
  * @param refused the starts that the cluster has refused while it ran
+ * @param laterStarts the refusals that came after its own start. Hosts that start together count
+ *     once. Always 0 below level 8
+ * @param laterStartMillis the time of the last of these; 0 if there is none
  */
 public record Run(
     LeaseId lease,
@@ -19,25 +23,96 @@ public record Run(
     long startMillis,
     long endMillis,
     RunResult result,
-    long refused) {
-  public static Run started(LeaseId lease, long token, String owner, Bytes period, long now) {
-    return new Run(lease, token, Bytes.utf8(owner), period, now, now, RunResult.RUNNING, 0);
+    long refused,
+    RunStart start,
+    long laterStarts,
+    long laterStartMillis) {
+  /** Hosts that start within this time start together. */
+  private static final long TOGETHER_MILLIS = 30_000;
+
+  private static final String DATE = "0000-00";
+
+  public static Run started(
+      LeaseId lease, long token, String owner, Bytes period, RunStart start, long now) {
+    return new Run(
+        lease, token, Bytes.utf8(owner), period, now, now, RunResult.RUNNING, 0, start, 0, 0);
   }
 
   public boolean isRunning() {
     return result.kind() == RunResult.Kind.RUNNING;
   }
 
+  public boolean isByHand() {
+    return start.cause() == RunStart.Cause.BY_HAND;
+  }
+
   public long durationMillis(long now) {
     return Math.max(0, (isRunning() ? now : endMillis) - startMillis);
   }
 
+  /** Whether its period begins with a year and a month, so that periods sort by their texts. */
+  public boolean hasDatedPeriod() {
+    boolean dated = period.length() >= DATE.length();
+    for (int i = 0; dated && i < DATE.length(); i++) {
+      int c = period.at(i);
+      dated = DATE.charAt(i) == '-' ? c == '-' : c >= '0' && c <= '9';
+    }
+    return dated;
+  }
+
+  /** Whether both runs have a due time or a dated period, and this one has the earlier. */
+  public boolean isForEarlierTimeThan(Run other) {
+    return start.dueMillis() > 0 && other.start.dueMillis() > 0
+        ? start.dueMillis() < other.start.dueMillis()
+        : hasDatedPeriod() && other.hasDatedPeriod() && period.compareTo(other.period) < 0;
+  }
+
+  /** Whether both runs have the same due time, or the same period. */
+  public boolean isForSameTimeAs(Run other) {
+    return start.dueMillis() > 0
+        ? start.dueMillis() == other.start.dueMillis()
+        : !period.isEmpty() && period.equals(other.period);
+  }
+
   Run ended(RunResult end, long now) {
-    return new Run(lease, token, owner, period, startMillis, now, end, refused);
+    return new Run(
+        lease,
+        token,
+        owner,
+        period,
+        startMillis,
+        now,
+        end,
+        refused,
+        start,
+        laterStarts,
+        laterStartMillis);
   }
 
   Run withRefusal() {
-    return new Run(lease, token, owner, period, startMillis, endMillis, result, refused + 1);
+    return withRefusals(refused + 1, laterStarts, laterStartMillis);
+  }
+
+  /** As {@link #withRefusal()}, and also counts a later start. */
+  Run withRefusal(long now) {
+    return now - Math.max(startMillis, laterStartMillis) < TOGETHER_MILLIS
+        ? withRefusal()
+        : withRefusals(refused + 1, laterStarts + 1, now);
+  }
+
+  private Run withRefusals(long all, long later, long laterMillis) {
+    return new Run(
+        lease,
+        token,
+        owner,
+        period,
+        startMillis,
+        endMillis,
+        result,
+        all,
+        start,
+        later,
+        laterMillis);
   }
 
   void addTo(Digest digest) {
@@ -50,5 +125,8 @@ public record Run(
         .add(startMillis)
         .add(endMillis)
         .add(refused);
+    if (laterStarts > 0 || !start.equals(RunStart.UNSCHEDULED)) {
+      start.addTo(digest).add(laterStarts).add(laterStartMillis);
+    }
   }
 }

@@ -11,10 +11,14 @@ public enum LockProblem {
   EXPIRING,
   /** The leaders of an election keep failing. */
   UNSTABLE,
-  /** A whole period of a job has passed without a success. */
+  /** A job has missed a due time, or a whole interval has passed without a success. */
   LATE,
   /** The last run of a job has failed. */
-  FAILING;
+  FAILING,
+  /** A run has outlasted the next due time or its interval, or keeps refusing later starts. */
+  OVERRUNNING,
+  /** The hosts of a job keep stating different schedules. */
+  CONFLICTING;
 
   public String text() {
     return name().toLowerCase(Locale.ROOT);

@@ -115,6 +115,11 @@ public final class LatchOnceTable {
     return with(name, once(name).finished(period, token), claims);
   }
 
+  /** Removes a finished period, so that it can be claimed again. */
+  public LatchOnceTable reopened(Bytes name, Bytes period) {
+    return with(name, once(name).reopened(period), claims);
+  }
+
   private LatchOnceTable with(Bytes name, OncePeriods once, OrderedMap<LeaseId, Work> newClaims) {
     long before =
         (long) once(name).periodCount() * (OncePeriods.PERIOD_WEIGHT_BYTES + name.length());

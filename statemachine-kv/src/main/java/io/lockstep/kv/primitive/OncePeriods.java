@@ -50,6 +50,11 @@ public record OncePeriods(
     return runningTokens.get(token);
   }
 
+  /** Whether a period is claimed or finished. */
+  public boolean has(Bytes period) {
+    return running.contains(period) || done.contains(period);
+  }
+
   /** Adds a claim. */
   public OncePeriods claimed(Bytes period, Claimed claim) {
     return new OncePeriods(
@@ -77,6 +82,12 @@ public record OncePeriods(
       tokens = tokens.remove(first);
     }
     return new OncePeriods(running, runningTokens, periods, tokens);
+  }
+
+  /** Removes a finished period. */
+  public OncePeriods reopened(Bytes period) {
+    return new OncePeriods(
+        running, runningTokens, done.remove(period), doneTokens.remove(done.require(period)));
   }
 
   /** The number of claimed and finished periods. */

@@ -188,7 +188,8 @@ public final class KvModel {
         waiters.markAlive(alive.server());
         yield new Done();
       }
-      case Command.ForgetJob _ -> throw new AssertionError("see JobsTest");
+      case Command.ForgetJob _, Command.PauseJob _, Command.FailStart _ ->
+          throw new AssertionError("see JobsTest");
       case Command.BreakDeadlock _ -> throw new AssertionError("see DeadlockRandomTest");
       case ServerGone gone -> {
         waiters.removeWaitersAt(gone.server());

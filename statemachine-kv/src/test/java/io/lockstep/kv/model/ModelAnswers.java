@@ -262,7 +262,7 @@ public final class ModelAnswers {
       case Command.ReleaseAfter _, Command.RenewWithTtl _ -> true;
       case Command.Delete _, Command.DeletePrefix _ -> true;
       case Command.RemoveLatch _, Command.FinishOnce _ -> true;
-      case Command.RemoveOnce _, Command.RemovePool _ -> true;
+      case Command.RemoveOnce _, Command.ReopenPeriod _, Command.RemovePool _ -> true;
       case Command.Txn(Transaction transaction, var guards) -> transaction.onlyRemoves();
       case Command.ServerAlive _, Command.Compact _, Command.SetLimits _ -> true;
       case Command.AnnounceAddress _, Command.PublishKey _, Command.FirstQuota _ -> true;
@@ -273,6 +273,8 @@ public final class ModelAnswers {
       case Command.ServerGone _,
           Command.BreakDeadlock _,
           Command.ForgetJob _,
+          Command.PauseJob _,
+          Command.FailStart _,
           Command.SetLeaderZone _ ->
           true;
       default -> false;

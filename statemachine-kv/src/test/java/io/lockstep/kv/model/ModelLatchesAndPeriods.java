@@ -1,5 +1,6 @@
 package io.lockstep.kv.model;
 
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.ArriveLatch;
 import io.lockstep.kv.command.Command.ClaimOnce;
 import io.lockstep.kv.command.Command.FinishOnce;
@@ -61,6 +62,7 @@ public final class ModelLatchesAndPeriods {
           latches.remove(remove.name()) == null ? new LatchNotFound() : new Done();
       case ClaimOnce claim -> claim(claim);
       case FinishOnce finish -> finish(finish);
+      case Command.ReopenPeriod _ -> throw new AssertionError("see ScheduledJobsTest");
       case RemoveOnce remove -> remove(remove.name());
     };
   }

@@ -54,6 +54,9 @@ public final class CommandExamples {
     commands.add(new Command.RetireBackups("default"));
     commands.add(new Command.Compact(0, 1));
     commands.add(new Command.ForgetJob(new JobName(Bytes.utf8("job"), true)));
+    commands.add(new Command.PauseJob(new JobName(Bytes.utf8("job"), false), 5));
+    commands.add(new Command.FailStart(new JobName(Bytes.utf8("job"), false), Bytes.utf8("p")));
+    commands.add(new Command.ReopenPeriod(Bytes.utf8("job"), Bytes.utf8("p")));
     commands.add(new Command.BreakDeadlock(Intents.cycle()));
     Intent intent = new Intent(List.of(new Intent.HeldGrant(new LeaseId(7, 2), 5)), true, 1_000);
     commands.add(Intents.request("l", "o").confirmable(true).with(intent));

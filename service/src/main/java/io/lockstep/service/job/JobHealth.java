@@ -1,0 +1,205 @@
+package io.lockstep.service.job;
+
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.JobSchedule;
+import io.lockstep.kv.job.Job;
+import io.lockstep.kv.job.JobCalendar;
+import io.lockstep.kv.job.Run;
+import io.lockstep.kv.job.RunStart;
+import io.lockstep.kv.lock.LockProblem;
+import io.lockstep.kv.primitive.OncePeriods;
+import io.lockstep.raft.bytes.Bytes;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the reports say about a job at one time. A paused job has no problem. */
+public final class JobHealth {
+  /** A run without a schedule or an interval may refuse one later start. */
+  private static final int LATER_STARTS_OF_HANG = 2;
+
+  /** Local dates are at most this far ahead of UTC. */
+  private static final long OFFSET_MILLIS_MAX = 14 * 3_600_000;
+
+  /** A conflict of schedules ends when one has stood for this long, and for two due times. */
+  private static final long CONFLICT_MILLIS = 25 * 3_600_000;
+
+  private final Job job;
+  private final OncePeriods periods;
+  private final long now;
+  private final @Nullable JobCalendar calendar;
+
+  /** Null without a schedule, and if this node cannot read it. */
+  private final @Nullable Timetable times;
+
+  private final @Nullable Run latestEnded;
+
+  public JobHealth(Job job, KvView view, long now) {
+    this.job = job;
+    this.periods = job.name().isLock() ? OncePeriods.EMPTY : view.once(job.name().text());
+    this.now = now;
+    this.calendar = job.calendar();
+    this.times = calendar == null ? null : Timetable.of(calendar.schedule());
+    this.latestEnded = job.latestEnded(this::hasCome);
+  }
+
+  private boolean hasCome(Run run) {
+    long due = run.start().dueMillis();
+    if (due > 0) {
+      return due <= now + Timetable.EARLY_MILLIS;
+    }
+    Bytes latestDate = Bytes.utf8(Instant.ofEpochMilli(now + OFFSET_MILLIS_MAX).toString());
+    return run.startMillis() <= now + Timetable.EARLY_MILLIS
+        && run.period().compareTo(latestDate) <= 0;
+  }
+
+  public @Nullable Timetable times() {
+    return times;
+  }
+
+  public boolean isPaused() {
+    return job.pausedUntilMillis() > now;
+  }
+
+  /** The oldest run that still runs, or else the latest that has ended. */
+  public @Nullable Run current() {
+    return job.runs().stream().filter(Run::isRunning).findFirst().orElse(latestEnded);
+  }
+
+  /** The latest run that has ended, unless it was good. */
+  public @Nullable Run failure() {
+    return isPaused() || latestEnded == null || job.isGood(latestEnded) ? null : latestEnded;
+  }
+
+  /**
+   * Whether no run has begun for the last due time whose grace is over. With an interval: whether a
+   * whole one has passed without a good run. Intervals count from 1970.
+   */
+  public boolean isLate() {
+    if (isPaused()) {
+      return false;
+    } else if (times == null) {
+      long every = job.everyMillis();
+      return every > 0
+          && now / every - Math.max(job.goodMillis(), job.pausedUntilMillis()) / every > 1;
+    }
+    long due = lastExpected();
+    return due > expectedAfter() && !hasBegun(due, now + Timetable.EARLY_MILLIS + 1);
+  }
+
+  /** The last due time whose grace is over; 0 without a schedule. */
+  public long lastExpected() {
+    return calendar == null || times == null
+        ? 0
+        : times.latest(now - calendar.schedule().graceMillis());
+  }
+
+  /** Due times before the schedule was stated, or before the end of a pause, are not missed. */
+  private long expectedAfter() {
+    return Math.max(calendar == null ? 0 : calendar.sinceMillis(), job.pausedUntilMillis());
+  }
+
+  /** Those of the last {@code count} expected due times that have no run, the newest first. */
+  public List<Long> missed(int count) {
+    List<Long> missed = new ArrayList<>();
+    if (times != null) {
+      long after = Math.max(expectedAfter(), oldestRemembered());
+      long due = lastExpected();
+      long following = times.next(due);
+      for (int i = 0; i < count && due > after; i++) {
+        if (!hasBegun(due, following)) {
+          missed.add(due);
+        }
+        following = due;
+        due = times.latest(due - 1);
+      }
+    }
+    return missed;
+  }
+
+  /** A full list may have dropped the runs for earlier times. */
+  private long oldestRemembered() {
+    return job.runs().size() < Job.RUNS_MAX
+        ? 0
+        : job.runs().stream()
+            .filter(run -> run.start().cause() == RunStart.Cause.REGULAR)
+            .mapToLong(JobHealth::timeOf)
+            .min()
+            .orElse(now);
+  }
+
+  /** Whether a run has begun for a time from {@code due} to before {@code end}. */
+  private boolean hasBegun(long due, long end) {
+    for (Run run : job.runs()) {
+      if (!run.isByHand() && timeOf(run) >= due && timeOf(run) < end) {
+        return true;
+      }
+    }
+    return periods.has(DueTimes.periodOf(due));
+  }
+
+  /** The time for which a run has begun. One without a schedule may have been early. */
+  private static long timeOf(Run run) {
+    long due = run.start().dueMillis();
+    return due > 0 ? due : run.startMillis() + Timetable.EARLY_MILLIS;
+  }
+
+  /**
+   * The oldest present run, if it has outlasted the next due time or its interval. Without either,
+   * it must keep refusing starts, and have lasted twice as long as any good run.
+   */
+  public @Nullable Run overrun() {
+    Run run = current();
+    if (isPaused() || run == null || !run.isRunning()) {
+      return null;
+    }
+    boolean isTooLong;
+    if (times != null) {
+      isTooLong = now > times.next(Math.max(run.startMillis(), run.start().dueMillis()));
+    } else if (job.everyMillis() > 0) {
+      isTooLong = run.durationMillis(now) > job.everyMillis();
+    } else {
+      isTooLong =
+          run.laterStarts() >= LATER_STARTS_OF_HANG
+              && run.durationMillis(now) > 2 * longestGoodMillis();
+    }
+    return isTooLong ? run : null;
+  }
+
+  private long longestGoodMillis() {
+    return job.runs().stream()
+        .filter(job::isGood)
+        .mapToLong(run -> run.durationMillis(now))
+        .max()
+        .orElse(0);
+  }
+
+  /** The other schedule, if hosts keep stating two. */
+  public @Nullable JobSchedule rival() {
+    if (isPaused() || calendar == null || times == null || calendar.rival() == null) {
+      return null;
+    }
+    long since = calendar.sinceMillis();
+    return now < Math.max(since + CONFLICT_MILLIS, times.next(times.next(since)))
+        ? calendar.rival()
+        : null;
+  }
+
+  public List<LockProblem> problems() {
+    List<LockProblem> problems = new ArrayList<>();
+    if (failure() != null) {
+      problems.add(LockProblem.FAILING);
+    }
+    if (isLate()) {
+      problems.add(LockProblem.LATE);
+    }
+    if (overrun() != null) {
+      problems.add(LockProblem.OVERRUNNING);
+    }
+    if (rival() != null) {
+      problems.add(LockProblem.CONFLICTING);
+    }
+    return problems;
+  }
+}
