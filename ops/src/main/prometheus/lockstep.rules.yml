@@ -167,23 +167,51 @@ groups:
           summary: '{{ $value }} grants in {{ $labels.job }} have outlived their longest hold'
           runbook: docs/how-to/respond-to-alerts.md#lockstepholderoverdue
 
+      # A node of 0.7.0 has only lockstep_lock_problems, which names no job.
       - alert: LockstepJobFailing
-        expr: max by (namespace, job, kind, prefix) (lockstep_lock_problems{problem="failing"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        expr: max by (namespace, job, kind, prefix, name) ((lockstep_job_problems{problem="failing"} or (lockstep_lock_problems{problem="failing"} unless on (namespace, job, instance) lockstep_job_problems)) and on (namespace, job, instance) lockstep_raft_role == 3) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} jobs in {{ $labels.job }} have failed in their last run'
+          summary: '{{ if $labels.name }}The job {{ $labels.name }} in {{ $labels.job }} has failed in its last run{{ else }}{{ $value }} jobs in {{ $labels.job }} have failed in their last run{{ end }}'
           runbook: docs/how-to/respond-to-alerts.md#lockstepjobfailing
 
       - alert: LockstepJobLate
-        expr: max by (namespace, job, kind, prefix) (lockstep_lock_problems{problem="late"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        expr: max by (namespace, job, kind, prefix, name) ((lockstep_job_problems{problem="late"} or (lockstep_lock_problems{problem="late"} unless on (namespace, job, instance) lockstep_job_problems)) and on (namespace, job, instance) lockstep_raft_role == 3) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} jobs in {{ $labels.job }} have had no success for a whole period'
+          summary: '{{ if $labels.name }}The job {{ $labels.name }} in {{ $labels.job }} is late{{ else }}{{ $value }} jobs in {{ $labels.job }} are late{{ end }}'
           runbook: docs/how-to/respond-to-alerts.md#lockstepjoblate
+
+      - alert: LockstepJobOverrunning
+        expr: max by (namespace, job, kind, prefix, name) (lockstep_job_problems{problem="overrunning"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ if $labels.name }}The job {{ $labels.name }} in {{ $labels.job }} runs too long{{ else }}{{ $value }} jobs in {{ $labels.job }} run too long{{ end }}'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepjoboverrunning
+
+      - alert: LockstepJobSchedulesConflict
+        expr: max by (namespace, job, kind, prefix, name) (lockstep_job_problems{problem="conflicting"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ if $labels.name }}The job {{ $labels.name }} in {{ $labels.job }} has two schedules{{ else }}{{ $value }} jobs in {{ $labels.job }} have two schedules{{ end }}'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepjobschedulesconflict
+
+      - alert: LockstepJobTableFull
+        expr: max by (namespace, job) (lockstep_job_table_full and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} has no room to record a further job'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepjobtablefull
 
       - alert: LockstepHoldersExpiring
         expr: max by (namespace, job, kind, prefix) (lockstep_lock_problems{problem="expiring"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0

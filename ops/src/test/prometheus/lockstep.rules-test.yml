@@ -303,8 +303,91 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: a, kind: lock }
             exp_annotations:
-              summary: '2 jobs in a have had no success for a whole period'
+              summary: '2 jobs in a are late'
               runbook: docs/how-to/respond-to-alerts.md#lockstepjoblate
+
+  - name: LockstepJobFailing names its job
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_job_problems{problem="failing", name="report", kind="once", job="a", instance="n1"}', values: '1x30' }
+      - { series: 'lockstep_job_problems{problem="failing", name="other", kind="once", job="a", instance="n2"}', values: '1x30' }
+      - { series: 'lockstep_lock_problems{problem="failing", kind="once", job="a", instance="n1"}', values: '1x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepJobFailing }
+      - eval_time: 6m
+        alertname: LockstepJobFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: once, name: report }
+            exp_annotations:
+              summary: 'The job report in a has failed in its last run'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepjobfailing
+
+  - name: LockstepJobLate names its job
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_job_problems{problem="late", name="report", kind="once", job="a", instance="n1"}', values: '1x30' }
+      - { series: 'lockstep_job_problems{problem="late", name="other", kind="once", job="a", instance="n2"}', values: '1x30' }
+      - { series: 'lockstep_lock_problems{problem="late", kind="once", job="a", instance="n1"}', values: '1x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepJobLate }
+      - eval_time: 6m
+        alertname: LockstepJobLate
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: once, name: report }
+            exp_annotations:
+              summary: 'The job report in a is late'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepjoblate
+
+  - name: LockstepJobOverrunning names its job
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_job_problems{problem="overrunning", name="report", kind="once", job="a", instance="n1"}', values: '1x30' }
+      - { series: 'lockstep_job_problems{problem="overrunning", name="other", kind="once", job="a", instance="n2"}', values: '1x30' }
+      - { series: 'lockstep_lock_problems{problem="overrunning", kind="once", job="a", instance="n1"}', values: '1x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepJobOverrunning }
+      - eval_time: 6m
+        alertname: LockstepJobOverrunning
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: once, name: report }
+            exp_annotations:
+              summary: 'The job report in a runs too long'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepjoboverrunning
+
+  - name: LockstepJobSchedulesConflict names its job
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_job_problems{problem="conflicting", name="report", kind="once", job="a", instance="n1"}', values: '1x30' }
+      - { series: 'lockstep_job_problems{problem="conflicting", name="other", kind="once", job="a", instance="n2"}', values: '1x30' }
+      - { series: 'lockstep_lock_problems{problem="conflicting", kind="once", job="a", instance="n1"}', values: '1x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepJobSchedulesConflict }
+      - eval_time: 6m
+        alertname: LockstepJobSchedulesConflict
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, kind: once, name: report }
+            exp_annotations:
+              summary: 'The job report in a has two schedules'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepjobschedulesconflict
+
+  - name: LockstepJobTableFull follows the leader's view
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_job_table_full{job="a", instance="n1"}', values: '1x30' }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: LockstepJobTableFull }
+      - eval_time: 6m
+        alertname: LockstepJobTableFull
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a }
+            exp_annotations:
+              summary: 'a has no room to record a further job'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepjobtablefull
 
   - name: LockstepHoldersExpiring follows the leader's view
     interval: 30s
