@@ -5,7 +5,7 @@ package io.lockstep.client;
  * claim the period again.
  */
 public interface Claim extends Grant {
-  /** Returns the name of the period. */
+  /** Returns the name of the period. With a {@link Schedule}, it is the due time in UTC. */
   String period();
 
   /**

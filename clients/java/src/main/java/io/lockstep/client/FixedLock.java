@@ -1,6 +1,8 @@
 package io.lockstep.client;
 
 import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.Optional;
 
 /**
  * A lock that ends at a fixed time, even if its holder still works. The client does not renew it.
@@ -14,6 +16,11 @@ public interface FixedLock {
 
   /** Returns the fencing token, for {@link Condition#ifLock}. */
   long token();
+
+  /** As {@link Grant#due}. */
+  default Optional<OffsetDateTime> due() {
+    return Optional.empty();
+  }
 
   /** Returns the time until the lock ends, or zero if it has ended or you have released it. */
   Duration remaining();

@@ -1,7 +1,9 @@
 package io.lockstep.client;
 
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A lock, permits, a leadership or a claim that this client was granted. The client renews it until
@@ -60,6 +62,14 @@ public interface Grant extends AutoCloseable {
 
   /** Returns the time for which each renewal extends the grant. */
   Duration ttl();
+
+  /**
+   * Returns the due time of this run, with the offset of the schedule's zone. Only a lock or a
+   * claim with a {@link Schedule} has one.
+   */
+  default Optional<OffsetDateTime> due() {
+    return Optional.empty();
+  }
 
   /** Reads the clock and returns the present state. A suspension of the machine counts. */
   State state();

@@ -75,6 +75,16 @@ public interface LockBuilder {
     return this;
   }
 
+  /**
+   * As {@link #job()}. The job is late if no run begins by a due time plus the grace. The lock does
+   * not skip a due time that has had its run: use {@link Lockstep#once(String, Schedule)} for that.
+   * It needs a builder with one name and without {@link #job(Duration)}.
+   */
+  @CheckReturnValue
+  default LockBuilder job(Schedule schedule) {
+    throw Defaults.unsupported(this, "job");
+  }
+
   /** Shares the lock with other shared holders. Several locks together cannot be shared. */
   @CheckReturnValue
   LockBuilder shared();

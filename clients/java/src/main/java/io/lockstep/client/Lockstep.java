@@ -57,6 +57,15 @@ public interface Lockstep extends AutoCloseable {
   @CheckReturnValue
   Once once(String name, Duration every);
 
+  /**
+   * Describes work that is due at the times of a schedule. At each claim, the cluster selects the
+   * latest due time as the period.
+   */
+  @CheckReturnValue
+  default Once once(String name, Schedule schedule) {
+    throw Defaults.unsupported(this, "once");
+  }
+
   /** Describes the work of a period that you name, such as {@code 2026-11-21}. */
   @CheckReturnValue
   Once once(String name, String period);

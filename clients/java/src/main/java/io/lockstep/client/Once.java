@@ -22,6 +22,17 @@ public interface Once {
     throw Defaults.unsupported(this, "maxHold");
   }
 
+  /**
+   * States how often the work of a named period is due: 1 s to 366 days. The job is late if a whole
+   * interval has no success.
+   *
+   * @throws IllegalArgumentException if the periods come from a length or a {@link Schedule}
+   */
+  @CheckReturnValue
+  default Once every(Duration interval) {
+    throw Defaults.unsupported(this, "every");
+  }
+
   /** Claims the period. The result is empty only if its work is running or done. */
   Optional<Claim> tryClaim();
 

@@ -19,6 +19,7 @@ record CallerIntent(
     Map<String, String> headers) {
   static final CallerIntent NONE = new CallerIntent(List.of(), false, null, Map.of());
 
+  private static final String JOB = "Lockstep-Job";
   private static final int HOLDING_MAX = 16;
   private static final Duration HOLD_MAX = Duration.ofDays(365);
   static final Duration EVERY_MAX = Duration.ofDays(366);
@@ -59,7 +60,11 @@ record CallerIntent(
     if (every != null && (every.toSeconds() < 1 || every.compareTo(EVERY_MAX) > 0)) {
       throw new IllegalArgumentException("The period is " + every + ". Give 1 s to 366 days.");
     }
-    return with("Lockstep-Job", every == null ? "true" : Request.duration(every));
+    return with(JOB, every == null ? "true" : Request.duration(every));
+  }
+
+  boolean statesInterval() {
+    return !headers.getOrDefault(JOB, "true").equals("true");
   }
 
   CallerIntent withOwner(String owner) {

@@ -20,6 +20,7 @@ import io.lockstep.client.Once;
 import io.lockstep.client.PrefixCache;
 import io.lockstep.client.Quotas;
 import io.lockstep.client.Registration;
+import io.lockstep.client.Schedule;
 import io.lockstep.client.SemaphoreBuilder;
 import io.lockstep.client.ShardGroup;
 import io.lockstep.client.Subscription;
@@ -88,12 +89,19 @@ public final class Client implements Lockstep {
             .withIntent(
                 intent ->
                     every.compareTo(CallerIntent.EVERY_MAX) > 0 ? intent : intent.asJob(every));
-    return new OnceRequest(grants, request, () -> OnceRequest.periodAt(Instant.now(), every));
+    return new OnceRequest(
+        grants, request, () -> OnceRequest.periodAt(Instant.now(), every), false);
+  }
+
+  @Override
+  public Once once(String name, Schedule schedule) {
+    Objects.requireNonNull(schedule, "schedule");
+    return new OnceRequest(grants, claim(name).withSchedule(schedule), null, false);
   }
 
   @Override
   public Once once(String name, String period) {
-    return new OnceRequest(grants, claim(name), () -> period);
+    return new OnceRequest(grants, claim(name), () -> period, true);
   }
 
   private GrantRequest claim(String name) {

@@ -99,7 +99,7 @@ final class GrantClient {
     GrantId id = request.granted(body);
     LeaseTimer timer = leases.startRenewing(id.lease(), id, Expiry.of(body, response.sentAt()));
     timer.limitHold(request.intent().maxHold());
-    return new Acquired(id, timer, null, id.kind() == Kind.SEMAPHORE);
+    return new Acquired(id, timer, null, id.kind() == Kind.SEMAPHORE, body);
   }
 
   /** Waits for other holders, and for a cluster that is unreachable or has no leader. */

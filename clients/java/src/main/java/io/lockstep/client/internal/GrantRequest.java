@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Grant.Kind;
 import io.lockstep.client.Json;
+import io.lockstep.client.Schedule;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,21 @@ record GrantRequest(
     Map<String, Object> changed = new HashMap<>(fields);
     changed.put(field, value);
     return new GrantRequest(kind, names, ttl, Map.copyOf(changed), intent);
+  }
+
+  /** Replaces an earlier schedule with all its fields. */
+  GrantRequest withSchedule(Schedule schedule) {
+    Map<String, Object> changed = new HashMap<>(fields);
+    changed.keySet().removeAll(List.of("grace", "due"));
+    changed.put("cron", schedule.expression());
+    changed.put("zone", schedule.zone().getId());
+    schedule.statedGrace().ifPresent(grace -> changed.put("grace", Request.duration(grace)));
+    schedule.statedDue().ifPresent(due -> changed.put("due", due));
+    return new GrantRequest(kind, names, ttl, Map.copyOf(changed), intent);
+  }
+
+  boolean hasSchedule() {
+    return fields.containsKey("cron");
   }
 
   boolean isShared() {

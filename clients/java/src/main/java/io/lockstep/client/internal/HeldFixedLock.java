@@ -7,7 +7,9 @@ import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** A lock that the client does not renew. */
@@ -17,6 +19,7 @@ final class HeldFixedLock implements FixedLock {
 
   private final GrantClient grants;
   private final GrantId id;
+  private final Json granted;
 
   /** Orders the extensions, so that the last response describes the last change. */
   private final ReentrantLock extending = new ReentrantLock();
@@ -24,16 +27,18 @@ final class HeldFixedLock implements FixedLock {
   private volatile long deadline;
   private volatile boolean ended;
 
-  private HeldFixedLock(GrantClient grants, GrantId id, long deadline) {
+  private HeldFixedLock(GrantClient grants, GrantId id, Json granted, long deadline) {
     this.grants = grants;
     this.id = id;
+    this.granted = granted;
     this.deadline = deadline;
   }
 
   static FixedLock acquire(GrantClient grants, GrantRequest request, Duration time) {
     Response response = grants.send(request.withTtl(wholeMillis(time)), Duration.ZERO);
-    GrantId id = request.granted(response.json());
-    HeldFixedLock lock = new HeldFixedLock(grants, id, Expiry.of(response).deadline());
+    Json granted = response.json();
+    GrantId id = request.granted(granted);
+    HeldFixedLock lock = new HeldFixedLock(grants, id, granted, Expiry.of(response).deadline());
     if (lock.remaining().isZero()) {
       grants.api.cleanups.releaseOrLog(id.subject(), id.release());
       String message = " ended before the response arrived. Acquire it for a longer time.";
@@ -50,6 +55,11 @@ final class HeldFixedLock implements FixedLock {
   @Override
   public long token() {
     return id.token();
+  }
+
+  @Override
+  public Optional<OffsetDateTime> due() {
+    return HeldGrant.dueOf(granted);
   }
 
   @Override

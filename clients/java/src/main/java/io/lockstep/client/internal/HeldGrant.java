@@ -2,12 +2,15 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.WorkResult;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +22,14 @@ public class HeldGrant extends Held implements Grant {
    *
    * @param separateLease null if the acquire created the lease, so that the release ends it
    * @param guardWithLease other holders can have the same token
+   * @param response the cluster's description of the grant
    */
   record Acquired(
-      GrantId id, LeaseTimer timer, @Nullable WaiterLease separateLease, boolean guardWithLease) {}
+      GrantId id,
+      LeaseTimer timer,
+      @Nullable WaiterLease separateLease,
+      boolean guardWithLease,
+      Json response) {}
 
   final GrantId id;
   final AtomicBoolean closed = new AtomicBoolean();
@@ -56,6 +64,17 @@ public class HeldGrant extends Held implements Grant {
   @Override
   public long token() {
     return id.token();
+  }
+
+  @Override
+  public Optional<OffsetDateTime> due() {
+    return dueOf(acquired.response);
+  }
+
+  static Optional<OffsetDateTime> dueOf(Json response) {
+    return response.has("due")
+        ? Optional.of(OffsetDateTime.parse(response.text("due")))
+        : Optional.empty();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.lockstep.client.FixedLock;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockBuilder;
 import io.lockstep.client.LockStatus;
+import io.lockstep.client.Schedule;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,7 +43,27 @@ record LockRequest(GrantClient grants, GrantRequest request) implements LockBuil
   @Override
   public LockBuilder job(Duration every) {
     Objects.requireNonNull(every, "every");
+    if (request.hasSchedule()) {
+      throw intervalAndSchedule();
+    }
     return new LockRequest(grants, request.withIntent(intent -> intent.asJob(every)));
+  }
+
+  @Override
+  public LockBuilder job(Schedule schedule) {
+    Objects.requireNonNull(schedule, "schedule");
+    if (request.names().size() > 1) {
+      throw new IllegalArgumentException(
+          "Several locks cannot have a schedule. Give the job one lock.");
+    } else if (request.intent().statesInterval()) {
+      throw intervalAndSchedule();
+    }
+    return new LockRequest(grants, request.withSchedule(schedule));
+  }
+
+  private static IllegalArgumentException intervalAndSchedule() {
+    return new IllegalArgumentException(
+        "The job has both an interval and a schedule. Give only one of them.");
   }
 
   @Override

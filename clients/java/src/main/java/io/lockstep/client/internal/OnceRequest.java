@@ -3,6 +3,7 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Claim;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Once;
+import io.lockstep.client.internal.HeldGrant.Acquired;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -13,8 +14,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The builder for claims. It asks for the period at each claim, so a program can keep it. */
-record OnceRequest(GrantClient grants, GrantRequest request, Supplier<String> periods)
+/**
+ * The builder for claims. It asks for the period at each claim, so a program can keep it.
+ *
+ * @param periods null if the cluster computes the period from a schedule
+ * @param named whether the program has named the period
+ */
+record OnceRequest(
+    GrantClient grants, GrantRequest request, @Nullable Supplier<String> periods, boolean named)
     implements Once {
   private static final long PAUSE_NANOS_MIN = 100_000_000;
   private static final long PAUSE_NANOS_MAX = 5_000_000_000L;
@@ -27,34 +34,56 @@ record OnceRequest(GrantClient grants, GrantRequest request, Supplier<String> pe
 
   @Override
   public Once ttl(Duration ttl) {
-    return new OnceRequest(grants, request.withTtl(ttl), periods);
+    return with(request.withTtl(ttl));
   }
 
   @Override
   public Once maxHold(Duration time) {
-    return new OnceRequest(grants, request.withIntent(intent -> intent.withMaxHold(time)), periods);
+    return with(request.withIntent(intent -> intent.withMaxHold(time)));
+  }
+
+  @Override
+  public Once every(Duration interval) {
+    Objects.requireNonNull(interval, "interval");
+    if (!named) {
+      throw new IllegalArgumentException(
+          "The work already has an interval or a schedule. Use every() with a named period.");
+    }
+    return with(request.withIntent(intent -> intent.asJob(interval)));
+  }
+
+  private Once with(GrantRequest changed) {
+    return new OnceRequest(grants, changed, periods, named);
   }
 
   @Override
   public Optional<Claim> tryClaim() {
-    String period = periods.get();
-    return grants
-        .tryAcquire(request.with("period", period))
-        .map(acquired -> new HeldClaim(grants.leases, acquired, period));
+    return GrantClient.unlessBusy(this::claim);
   }
 
   @Override
   public Claim claim() {
-    String period = periods.get();
-    return new HeldClaim(
-        grants.leases, grants.acquireNow(request.with("period", period), Duration.ZERO), period);
+    GrantRequest claim = forPresentPeriod();
+    return hold(claim, grants.acquireNow(claim, Duration.ZERO));
+  }
+
+  private GrantRequest forPresentPeriod() {
+    return periods == null ? request : request.with("period", periods.get());
+  }
+
+  private HeldClaim hold(GrantRequest claim, Acquired acquired) {
+    String period =
+        claim.fields().get("period") instanceof String own
+            ? own
+            : acquired.response().text("period");
+    return new HeldClaim(grants.leases, acquired, period);
   }
 
   @Override
   public boolean run(Duration wait, Task task) throws InterruptedException {
     Objects.requireNonNull(task, "task");
     GrantClient.checkWait(wait);
-    HeldClaim claim = await(periods.get(), wait);
+    HeldClaim claim = await(wait);
     return claim != null
         && GuardedTask.compute(
             claim,
@@ -65,16 +94,14 @@ record OnceRequest(GrantClient grants, GrantRequest request, Supplier<String> pe
   }
 
   /** Returns null if there is no work to do. A period has no queue, so the client asks again. */
-  private @Nullable HeldClaim await(String period, Duration wait) throws InterruptedException {
+  private @Nullable HeldClaim await(Duration wait) throws InterruptedException {
     GrantRequest claim =
-        request
-            .with("period", period)
-            .withIntent(intent -> wait.isZero() ? intent : intent.waiting());
+        forPresentPeriod().withIntent(intent -> wait.isZero() ? intent : intent.waiting());
     Clock clock = grants.api.settings().clock();
     long end = clock.nanos() + Collections.min(List.of(wait, GrantClient.FOREVER)).toNanos();
     for (long pause = PAUSE_NANOS_MIN; ; pause = Math.min(2 * pause, PAUSE_NANOS_MAX)) {
       try {
-        return new HeldClaim(grants.leases, grants.acquire(claim, Duration.ZERO), period);
+        return hold(claim, grants.acquire(claim, Duration.ZERO));
       } catch (LockstepException e) {
         boolean running = e.code().equals("period-running");
         long left = end - clock.nanos();
@@ -82,6 +109,10 @@ record OnceRequest(GrantClient grants, GrantRequest request, Supplier<String> pe
           return null;
         } else if (left <= 0 || !(running || Failures.isTemporary(e))) {
           throw e;
+        }
+        if (running && claim.hasSchedule() && e.problem().has("due")) {
+          // The wait is for this due time, even if the next one comes meanwhile.
+          claim = claim.with("due", e.problem().text("due"));
         }
         grants.api.pause(
             Duration.ofNanos(

@@ -157,7 +157,7 @@ final class Waiter {
       announce();
       return null;
     }
-    return accept(request.granted(response.json()), present);
+    return accept(response.json(), present);
   }
 
   private Request poll(String ticket, Duration wait) {
@@ -166,14 +166,15 @@ final class Waiter {
         .throughLog();
   }
 
-  private Acquired accept(GrantId id, Position present) throws InterruptedException {
+  private Acquired accept(Json response, Position present) throws InterruptedException {
+    GrantId id = request.granted(response);
     boolean guardWithLease =
         id.kind() == Kind.SEMAPHORE || (request.isShared() && grants.guardsAcceptLease(id.lease()));
     try {
       LeaseTimer timer = grants.leases.startRenewing(id.lease(), id, present.timer.expiry());
       forget(present);
       timer.limitHold(request.intent().maxHold());
-      return new Acquired(id, timer, present.lease, guardWithLease);
+      return new Acquired(id, timer, present.lease, guardWithLease, response);
     } finally {
       // After a failure a release may be on its way, which would end a second grant on this lease.
       leave();
