@@ -2,8 +2,11 @@ package io.lockstep.shedlock;
 
 import io.lockstep.client.Condition;
 import io.lockstep.client.FixedLock;
+import io.lockstep.client.WorkResult;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * Gives a job the fencing token of its lock. Call these methods on the job's thread, with the name
@@ -12,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class JobLocks {
   /** The maps are concurrent, because ShedLock lets another thread unlock. */
-  private static final ThreadLocal<Map<String, FixedLock>> LOCKS =
+  private static final ThreadLocal<Map<String, JobRun>> RUNS =
       ThreadLocal.withInitial(ConcurrentHashMap::new);
 
   private JobLocks() {}
@@ -36,22 +39,33 @@ public final class JobLocks {
     return Condition.ifLock(lock.name(), lock.token());
   }
 
+  /**
+   * Returns the function that sets the job's result, for the latest lock that this thread holds.
+   * The release of that lock reports the last result. Without a lock, the function does nothing.
+   * The Spring Boot starter calls it for each method with {@code @SchedulerLock}.
+   */
+  public static Consumer<WorkResult> resultReporter() {
+    JobRun run =
+        RUNS.get().values().stream().max(Comparator.comparingLong(JobRun::number)).orElse(null);
+    return run == null ? result -> {} : run::setResult;
+  }
+
   /** Returns the action that removes the lock again. */
-  static Runnable register(String name, FixedLock lock) {
-    Map<String, FixedLock> locks = LOCKS.get();
-    locks.put(name, lock);
-    return () -> locks.remove(name, lock);
+  static Runnable register(String name, JobRun run) {
+    Map<String, JobRun> runs = RUNS.get();
+    runs.put(name, run);
+    return () -> runs.remove(name, run);
   }
 
   private static FixedLock lock(String name) {
-    FixedLock lock = LOCKS.get().get(name);
-    if (lock == null) {
+    JobRun run = RUNS.get().get(name);
+    if (run == null) {
       throw new IllegalStateException(
           "This thread has not taken the lock '"
               + name
               + "'. Use the name from @SchedulerLock, call this on the job's thread,"
               + " and check that the application has @EnableSchedulerLock.");
     }
-    return lock;
+    return run.lock();
   }
 }

@@ -4,10 +4,13 @@ import io.lockstep.client.FixedLock;
 import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
+import io.lockstep.client.Schedule;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -26,9 +29,16 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
   private static final Duration TTL_MIN = Duration.ofSeconds(1);
   private static final Duration TTL_MAX = Duration.ofHours(24);
 
+  /** The attempts that omit a refused schedule. An upgraded cluster gets it after them. */
+  private static final int ATTEMPTS_AFTER_REFUSAL = 100;
+
   private final Lockstep client;
   private final String prefix;
   private final Map<String, Duration> periods;
+  private final Function<LockConfiguration, Optional<Schedule>> schedules;
+
+  /** For each job whose schedule the cluster has refused, the attempts that will still omit it. */
+  private final Map<String, Integer> refused = new ConcurrentHashMap<>();
 
   /** Creates a provider that uses ShedLock's names unchanged. The caller closes the client. */
   public LockstepLockProvider(Lockstep client) {
@@ -37,10 +47,15 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
 
   /** Creates a provider that puts a prefix, such as {@code shop/}, before each lock's name. */
   public LockstepLockProvider(Lockstep client, String prefix) {
-    this(client, prefix, Map.of());
+    this(client, prefix, Map.of(), job -> Optional.empty());
   }
 
-  private LockstepLockProvider(Lockstep client, String prefix, Map<String, Duration> periods) {
+  private LockstepLockProvider(
+      Lockstep client,
+      String prefix,
+      Map<String, Duration> periods,
+      Function<LockConfiguration, Optional<Schedule>> schedules) {
+    this.schedules = schedules;
     this.periods = periods;
     this.client = client;
     this.prefix = prefix;
@@ -50,7 +65,16 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
   public LockstepLockProvider withPeriod(String name, Duration every) {
     Map<String, Duration> all = new HashMap<>(periods);
     all.put(name, every);
-    return new LockstepLockProvider(client, prefix, all);
+    return new LockstepLockProvider(client, prefix, all, schedules);
+  }
+
+  /**
+   * Returns a provider that asks this function for the schedule of each job without a period. If
+   * the cluster refuses a schedule, the provider logs a warning and takes the lock without it.
+   */
+  public LockstepLockProvider withSchedules(
+      Function<LockConfiguration, Optional<Schedule>> schedules) {
+    return new LockstepLockProvider(client, prefix, periods, schedules);
   }
 
   /**
@@ -63,14 +87,49 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     String name = configuration.getName();
     try {
-      LockBuilder builder = client.lock(prefix + name);
-      Duration every = periods.get(name);
-      return (every == null ? builder.job() : builder.job(every))
-          .tryAcquireFor(ttl(configuration))
-          .map(lock -> new JobLock(configuration, lock, JobLocks.register(name, lock)));
+      return tryAcquire(configuration)
+          .map(lock -> new JobRun(client, lock))
+          .map(run -> new JobLock(configuration, run, JobLocks.register(name, run)));
     } catch (LockstepException e) {
       throw failure("take", prefix + name, e);
     }
+  }
+
+  private Optional<FixedLock> tryAcquire(LockConfiguration configuration) {
+    String name = configuration.getName();
+    LockBuilder builder = client.lock(prefix + name);
+    Duration ttl = ttl(configuration);
+    Duration every = periods.get(name);
+    if (every != null) {
+      return builder.job(every).tryAcquireFor(ttl);
+    }
+    Integer left = refused.computeIfPresent(name, (job, attempts) -> Math.max(-1, attempts - 1));
+    boolean omitsSchedule = left != null && left >= 0;
+    Optional<Schedule> schedule = omitsSchedule ? Optional.empty() : schedules.apply(configuration);
+    if (schedule.isEmpty()) {
+      return builder.job().tryAcquireFor(ttl);
+    }
+    try {
+      return builder.job(schedule.get()).tryAcquireFor(ttl);
+    } catch (LockstepException | UnsupportedOperationException e) {
+      if (e instanceof LockstepException error && !canConcernSchedule(error)) {
+        throw e;
+      }
+      // If this fails too, the schedule was not the cause.
+      Optional<FixedLock> lock = builder.job().tryAcquireFor(ttl);
+      refused.put(name, ATTEMPTS_AFTER_REFUSAL);
+      LOG.warn(
+          "The job '{}' runs without its schedule, so the cluster cannot report a missed run."
+              + " {} was refused: {}",
+          prefix + name,
+          schedule.get(),
+          e.getMessage());
+      return lock;
+    }
+  }
+
+  private static boolean canConcernSchedule(LockstepException error) {
+    return error.status() == 400 || error.status() == 422 || error.code().equals("level-too-low");
   }
 
   private static Duration ttl(LockConfiguration configuration) {
@@ -96,12 +155,12 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
     /** The cluster granted the lock before this time, so lockAtLeastFor is never cut short. */
     private final long start = System.nanoTime();
 
-    private final FixedLock lock;
+    private final JobRun run;
     private final Runnable unregister;
 
-    JobLock(LockConfiguration configuration, FixedLock lock, Runnable unregister) {
+    JobLock(LockConfiguration configuration, JobRun run, Runnable unregister) {
       super(configuration);
-      this.lock = lock;
+      this.run = run;
       this.unregister = unregister;
     }
 
@@ -110,26 +169,26 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
       unregister.run();
       Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - start);
       try {
-        if (!lock.releaseAfter(rest)) {
+        if (!run.releaseAfter(rest)) {
           LOG.warn(
               "The lock '{}' ended before its job did, so another instance may have run the"
                   + " job at the same time. Check that lockAtMostFor ({}) is long enough.",
-              lock.name(),
+              run.lock().name(),
               lockConfiguration.getLockAtMostFor());
         }
       } catch (LockstepException e) {
-        throw failure("release", lock.name(), e);
+        throw failure("release", run.lock().name(), e);
       }
     }
 
     @Override
     protected Optional<SimpleLock> doExtend(LockConfiguration next) {
       try {
-        return lock.extend(ttl(next))
-            ? Optional.of(new JobLock(next, lock, unregister))
+        return run.lock().extend(ttl(next))
+            ? Optional.of(new JobLock(next, run, unregister))
             : Optional.empty();
       } catch (LockstepException e) {
-        throw failure("extend", lock.name(), e);
+        throw failure("extend", run.lock().name(), e);
       }
     }
   }

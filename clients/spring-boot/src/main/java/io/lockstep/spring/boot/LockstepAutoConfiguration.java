@@ -37,11 +37,14 @@ public final class LockstepAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(LockProvider.class)
+  @Import(LockedMethods.class)
   static class ShedLockConfiguration {
     @Bean
     @ConditionalOnMissingBean(LockProvider.class)
-    LockstepLockProvider lockstepLockProvider(Lockstep client, LockstepProperties properties) {
-      return new LockstepLockProvider(client, properties.lockPrefix());
+    LockstepLockProvider lockstepLockProvider(
+        Lockstep client, LockstepProperties properties, LockedMethods methods) {
+      return new LockstepLockProvider(client, properties.lockPrefix())
+          .withSchedules(methods::scheduleOf);
     }
   }
 

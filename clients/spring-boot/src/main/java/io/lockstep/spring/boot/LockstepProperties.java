@@ -21,6 +21,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     24h.
  * @param authTokenFile File with the token, if auth-token is not set. The client follows its
  *     changes.
+ * @param reportJobs Whether to report the results and the cron schedules of ShedLock's jobs.
  */
 @ConfigurationProperties(prefix = "lockstep", ignoreUnknownFields = false)
 public record LockstepProperties(
@@ -31,11 +32,25 @@ public record LockstepProperties(
     @Nullable String owner,
     @DefaultValue("") String lockPrefix,
     @DefaultValue("15s") Duration lockTtl,
-    @Nullable String authTokenFile) {
+    @Nullable String authTokenFile,
+    @DefaultValue("true") boolean reportJobs) {
 
   /** Spring binds the properties with this constructor. */
   @ConstructorBinding
   public LockstepProperties {}
+
+  /** Creates properties with which the starter reports jobs. */
+  public LockstepProperties(
+      List<String> endpoints,
+      @Nullable String certs,
+      @Nullable String authToken,
+      Duration timeout,
+      @Nullable String owner,
+      String lockPrefix,
+      Duration lockTtl,
+      @Nullable String authTokenFile) {
+    this(endpoints, certs, authToken, timeout, owner, lockPrefix, lockTtl, authTokenFile, true);
+  }
 
   /** Creates properties without a token file. */
   public LockstepProperties(

@@ -51,6 +51,8 @@ class Boot3IT {
           assertInitiatorKeepsItsPosition(shop, rival, leadership);
           until("the lock", () -> shop.log().contains("shipped under shop/order"));
           until("the job", () -> !shop.tokens("report with token #").isEmpty());
+          ApiRequest job = ApiRequest.get("/v1/jobs/shop/report");
+          until("the job's result", () -> rival.http().call(job).json().has("last_success"));
           until("the health", () -> shop.log().contains("health UP"));
           assertFalse(shop.log().contains("health DOWN"), shop.log());
 
