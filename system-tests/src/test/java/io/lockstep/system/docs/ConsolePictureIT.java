@@ -134,11 +134,6 @@ class ConsolePictureIT {
       }
       page.awaitText("main", "200 jobs, 3 with problems");
       page.awaitText("tbody tr:nth-child(3)", "search/reindex", "late");
-      if (WRITES) {
-        var picture = ImageIO.read(new ByteArrayInputStream(browser.screenshot()));
-        ImageIO.write(
-            picture.getSubimage(0, 0, WIDTH, 500), "png", Path.of("../docs/jobs.png").toFile());
-      }
       assertEquals(List.of(), browser.takeFaults());
     }
   }

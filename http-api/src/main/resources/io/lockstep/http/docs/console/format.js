@@ -30,6 +30,14 @@ export function duration(millis) {
 /** Like `duration`, for a time that can be below a second. */
 export const elapsed = (millis) => (millis >= 1000 ? duration(millis) : `${millis < 1 ? "<1" : Math.floor(millis)} ms`);
 
+/** The distance of a time from `now` in one unit, such as "3 h ago" or "in 20 min". */
+export function relative(millis, now) {
+  const seconds = Math.abs(millis - now) / 1000;
+  const [length, unit] = seconds >= 2 * 86400 ? [86400, "d"] : seconds >= 5400 ? [3600, "h"] : seconds >= 60 ? [60, "min"] : [1, "s"];
+  const text = `${number(Math.round(seconds / length))} ${unit}`;
+  return millis > now ? `in ${text}` : `${text} ago`;
+}
+
 const twoDigits = (value) => String(value).padStart(2, "0");
 
 export const day = (date) => `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`;

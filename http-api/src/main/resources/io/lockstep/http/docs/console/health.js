@@ -2,6 +2,7 @@
 import { read } from "./api.js";
 import { count, duration, list, percent } from "./format.js";
 import { useLive } from "./live.js";
+import { JOB_PROBLEMS } from "./lock-problems.js";
 import { bytesOf, label, visible } from "./names.js";
 import { link } from "./route.js";
 import { html, sentence } from "./ui.js";
@@ -9,7 +10,7 @@ import { html, sentence } from "./ui.js";
 /** The same share as that of the alert. */
 const QUOTA_WARNING_SHARE = 0.8;
 
-/** The header reads the quotas of the teams and the deadlocks with every fifth session. */
+/** The header reads the quotas of the teams and the problems of locks and jobs with every fifth session. */
 const REPORT_TICKS = 5;
 
 const NAME_CHARACTERS_MAX = 60;
@@ -131,14 +132,31 @@ function teams({ prefixes, users }) {
   }];
 }
 
-/** The report has deadlocks first. */
-const deadlocks = ({ items }) => items.filter((item) => item.problem === "deadlock").map((item) => ({
+/** The report has deadlocks first. The header names one. */
+const deadlocks = ({ items }) => items.slice(0, 1).filter((item) => item.problem === "deadlock").map((item) => ({
   tone: "warn",
   text: "Clients are in a deadlock: they wait until one of them gives up",
   detail: html`<a href=${link(`${item.kind}s`, bytesOf(item, "name"))}>Show the cycle</a>`,
 }));
 
-/** The findings about the session, the quotas and the problems of locks, the worst first. */
+/** A job can have several problems. The report omits paused jobs. */
+function jobs({ items, more }) {
+  const ofJobs = items.filter((item) => item.problem in JOB_PROBLEMS);
+  const total = new Set(ofJobs.map((item) => `${item.kind} ${bytesOf(item, "name")}`)).size;
+  if (total === 0) {
+    return [];
+  }
+  const parts = Object.entries(JOB_PROBLEMS)
+    .map(([problem, words]) => [ofJobs.filter((item) => item.problem === problem).length, words])
+    .filter(([found]) => found > 0);
+  return [{
+    tone: "warn",
+    text: `${more ? "At least " : ""}${count(total, "job")} ${total === 1 ? "has a problem" : "have problems"}: ${parts.map((part) => part.join(" ")).join(", ")}`,
+    detail: html`<a href=${link("jobs", "", { show: "problems" })}>Show the jobs</a>`,
+  }];
+}
+
+/** The findings about the session, the quotas and the problems of locks and jobs, the worst first. */
 export function findings(session, quotas, problems) {
   const { problem, cluster, checks, node = "The node" } = session;
   if (problem) {
@@ -156,7 +174,7 @@ export function findings(session, quotas, problems) {
       .map((check) => ({ tone: "bad", text: `${node} fails its ${check.name} check`, detail: sentence(check.detail) })),
     ...(cluster ? [...predecessors(cluster), ...space(cluster)] : []),
     ...(quotas ? teams(quotas) : []),
-    ...(problems ? deadlocks(problems) : []),
+    ...(problems ? [...deadlocks(problems), ...jobs(problems)] : []),
   ];
   return ["bad", "warn", "good"].flatMap((tone) => all.filter((finding) => finding.tone === tone));
 }
@@ -164,7 +182,7 @@ export function findings(session, quotas, problems) {
 /** The header of each view. Screen readers announce a change of its first words, not each new age. */
 export function Health({ session }) {
   const { data: quotas } = useLive(() => read("/v1/quotas"), [], Math.floor(session.tick / REPORT_TICKS));
-  const { data: problems } = useLive(() => read("/v1/lock-reports/problems?limit=1"), [], Math.floor(session.tick / REPORT_TICKS));
+  const { data: problems } = useLive(() => read("/v1/lock-reports/problems?limit=100"), [], Math.floor(session.tick / REPORT_TICKS));
   const [first, ...others] = findings(session, quotas, problems);
   const warnings = session.cluster?.warnings ?? [];
   return html`

@@ -1,4 +1,4 @@
-// Shows deadlocks, overdue holders, locks whose holders keep failing, and late or failing jobs.
+// Shows deadlocks, overdue holders, locks whose holders keep failing, and jobs with problems.
 import { readIfExists, url } from "./api.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf } from "./names.js";
@@ -8,7 +8,10 @@ import { Card, html, Note, Text, Warning } from "./ui.js";
 /** The node reads all locks for this report, so the page asks less often than for others. */
 const TICKS = 3;
 
-const viewOf = ({ kind, problem }) => (kind === "once" || ["late", "failing"].includes(problem) ? "jobs" : `${kind}s`);
+/** The problems that only jobs have, each with its words after a number. */
+export const JOB_PROBLEMS = { late: "late", failing: "failing", overrunning: "overrunning", conflicting: "with conflicting schedules" };
+
+const viewOf = ({ kind, problem }) => (kind === "once" || problem in JOB_PROBLEMS ? "jobs" : `${kind}s`);
 
 export function LockProblems({ kind, name, prefix }) {
   const { tick } = useSession();
