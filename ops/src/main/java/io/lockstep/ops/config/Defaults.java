@@ -38,6 +38,7 @@ public final class Defaults implements IDefaultValueProvider {
           "LOCKSTEP_CERTS",
           "LOCKSTEP_CLI_JAVA_OPTS",
           "LOCKSTEP_CLIENT_CONFIG",
+          "LOCKSTEP_DUE",
           "LOCKSTEP_ENDPOINTS",
           "LOCKSTEP_HOLDING",
           "LOCKSTEP_JAR",

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -15,6 +16,7 @@ public abstract class ClusterCommand extends BaseCommand {
   @Mixin final CommonOptions common = new CommonOptions();
 
   private @Nullable String owner;
+  private @Nullable Duration timeoutMax;
   private @Nullable ClientSettings settings;
   private @Nullable Lockstep client;
   private volatile Runnable onQueued = () -> {};
@@ -53,6 +55,9 @@ public abstract class ClusterCommand extends BaseCommand {
       if (owner != null) {
         builder.owner(owner);
       }
+      if (timeoutMax != null && builder.settings().timeout().compareTo(timeoutMax) > 0) {
+        builder.timeout(timeoutMax);
+      }
       settings = builder.onQueued(() -> onQueued.run()).settings();
     }
     return settings;
@@ -61,6 +66,11 @@ public abstract class ClusterCommand extends BaseCommand {
   /** Names the holder of grants. Call it before the first use of the client. */
   protected final void setOwner(String owner) {
     this.owner = owner;
+  }
+
+  /** Shortens a longer timeout. Call it before the first use of the client. */
+  protected final void limitTimeout(Duration max) {
+    timeoutMax = max;
   }
 
   /** Runs the listener when an acquire begins to wait for other holders. */

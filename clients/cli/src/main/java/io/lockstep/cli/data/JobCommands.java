@@ -2,17 +2,28 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Failures;
+import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.StaleOption;
-import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,8 +32,10 @@ import picocli.CommandLine.Parameters;
 
 /** {@code lockstep jobs}. */
 public final class JobCommands {
-  private static final String TOO_OLD =
-      "the cluster records jobs from level 7 on: upgrade all nodes, and run 'lockstep upgrade'";
+  private static final String UPGRADE = "upgrade all nodes, and run 'lockstep upgrade'";
+  private static final String TOO_OLD = "the cluster records jobs from level 7 on: " + UPGRADE;
+  private static final Set<String> UNKNOWN_ROUTE =
+      Set.of("no-such-route", "unknown-verb", "method-not-allowed");
 
   private JobCommands() {}
 
@@ -30,7 +43,10 @@ public final class JobCommands {
   @Command(
       description = {
         "List the jobs with their state, last success, and present or last run.",
-        "A job is each name of once, each lock of ShedLock, and each lock with --job."
+        "A job is each name of once, each lock of ShedLock, and each lock with --job,"
+            + " --every or --cron.",
+        "If a job has a schedule, further columns show the next due time and the newest missed"
+            + " one, with the number of other recent misses."
       },
       footer = "Example: lockstep jobs --prefix billing/")
   public static final class ListAll extends ClusterCommand {
@@ -54,24 +70,9 @@ public final class JobCommands {
         page = read(api(), consistency.addTo(request));
         jobs.addAll(page.list("items"));
       } while (page.flag("more"));
-      Times times = Times.of(invocation());
-      Table table =
-          new Table(
-              "NAME", "STATE", "EVERY", "LAST SUCCESS", "DURATION", "OWNER", "REFUSED", "RESULT");
-      for (Json job : jobs) {
-        Json run = job.get("run");
-        table.row(
-            Fields.bytes(job, "name").toString(),
-            state(job),
-            Fields.duration(job, "every_ms"),
-            lastSuccess(job, times),
-            Fields.duration(run, "duration_ms"),
-            Fields.text(run, "owner"),
-            Fields.text(run, "refused"),
-            Fields.result(run));
-      }
-      output().result(page.put("items", jobs), table);
+      output().result(page.put("items", jobs), JobOutput.list(jobs, Times.of(invocation())));
       output().flush();
+      jobs.forEach(job -> JobOutput.warning(job).ifPresent(output()::warn));
       if (!page.flag("recording")) {
         output().note(TOO_OLD);
       } else if (page.flag("full")) {
@@ -92,12 +93,24 @@ public final class JobCommands {
     @Nullable String kind;
 
     final String path() {
-      return "/v1/jobs/" + ApiRequest.escape(name);
+      return jobPath(name);
+    }
+
+    final String knownKind() {
+      return kind != null ? kind : read(api(), ApiRequest.get(path())).text("kind");
+    }
+
+    final ApiRequest post(String verb) {
+      return ApiRequest.post(path() + ":" + verb).query("kind", knownKind());
     }
   }
 
   /** {@code jobs show}. */
-  @Command(description = "List the last 50 runs of a job, the newest first.")
+  @Command(
+      description = {
+        "List the last 50 runs of a job, the newest first, and its missed due times.",
+        "A manual run has held the job's lock without --job, --every or --cron."
+      })
   public static final class Show extends OfJob {
     @Mixin final StaleOption consistency = new StaleOption();
 
@@ -105,21 +118,12 @@ public final class JobCommands {
     protected int run() {
       Json job = read(api(), consistency.addTo(ApiRequest.get(path()).query("kind", kind)));
       Times times = Times.of(invocation());
-      Table table = new Table("START", "DURATION", "OWNER", "PERIOD", "TOKEN", "REFUSED", "RESULT");
-      for (Json run : job.list("runs")) {
-        table.row(
-            Fields.time(run, "start_time", times),
-            Fields.duration(run, "duration_ms"),
-            Fields.text(run, "owner"),
-            Fields.text(run, "period"),
-            run.number("token"),
-            run.number("refused"),
-            Fields.result(run));
-      }
       if (!output().isJson()) {
-        output().line("State: " + state(job) + ". Last success: " + lastSuccess(job, times) + ".");
+        JobOutput.summary(job, times).forEach(output()::line);
       }
-      output().result(job, table);
+      output().result(job, JobOutput.runs(job.list("runs"), times));
+      output().flush();
+      JobOutput.warning(job).ifPresent(output()::warn);
       return ExitStatus.OK;
     }
   }
@@ -129,14 +133,147 @@ public final class JobCommands {
   public static final class Forget extends OfJob {
     @Override
     protected int run() {
-      String known = kind != null ? kind : read(api(), ApiRequest.get(path())).text("kind");
-      Json result = read(api(), ApiRequest.delete(path()).query("kind", known));
-      if (output().isJson()) {
-        output().json(result);
-      } else {
-        output().line("Forgot the job '" + name + "'.");
+      Json result = read(api(), ApiRequest.delete(path()).query("kind", knownKind()));
+      return report(output(), result, "Forgot the job '" + name + "'.");
+    }
+  }
+
+  /** {@code jobs pause}. */
+  @Command(
+      description = "Silence the reports and alerts of a job. Its runs still start.",
+      footer = "Example: lockstep jobs pause report --for 3d")
+  public static final class Pause extends OfJob {
+    @Option(
+        names = "--for",
+        paramLabel = "DURATION",
+        description = "End the pause after this time (default: at 'lockstep jobs resume').")
+    @Nullable Duration length;
+
+    @Option(
+        names = "--until",
+        paramLabel = "TIME",
+        description =
+            "End the pause at this time, such as 18:00 or 2027-03-01T08:00. Without an offset, the"
+                + " time is in the zone of this host.")
+    @Nullable String until;
+
+    @Override
+    protected int run() {
+      Json body = Json.object();
+      String end = "until 'lockstep jobs resume'";
+      if (length != null && until != null) {
+        throw CommandException.usage("give either --for or --until, not both");
+      } else if (length != null) {
+        body.put("for", length);
+        end = "for " + Durations.format(length);
+      } else if (until != null) {
+        Times times = Times.of(invocation());
+        // The parser takes a time of day for its last occurrence, and a pause needs the next one.
+        Instant tomorrow = ZonedDateTime.now(times.zone()).plusDays(1).toInstant();
+        Instant time = parseTime("--until", until, times, tomorrow);
+        body.put("until", time.toString());
+        end = "until " + times.format(time);
       }
-      return ExitStatus.OK;
+      Json result = change(api(), post("pause").body(body));
+      return report(output(), result, "Paused the job '" + name + "' " + end + ".");
+    }
+  }
+
+  /** {@code jobs resume}. */
+  @Command(description = "End the pause of a job.")
+  public static final class Resume extends OfJob {
+    @Override
+    protected int run() {
+      Json result = change(api(), post("resume").body(Json.object()));
+      return report(output(), result, "Resumed the job '" + name + "'.");
+    }
+  }
+
+  /** {@code jobs reopen}. */
+  @Command(
+      customSynopsis = "lockstep jobs reopen NAME (--period TEXT | --due TIME) [OPTIONS]",
+      description = "Make one finished period of once runnable again. It starts no run.",
+      footer = "Example: lockstep jobs reopen report --due 2027-03-01T03:00")
+  public static final class Reopen extends ClusterCommand {
+    @Parameters(paramLabel = "NAME", description = "The name of the job.")
+    String name = "";
+
+    @Option(
+        names = "--period",
+        paramLabel = "TEXT",
+        description = "The period, as 'lockstep jobs show' prints it.")
+    @Nullable String period;
+
+    @Option(
+        names = "--due",
+        paramLabel = "TIME",
+        description = "The due time. Without an offset, it is in the zone of the job's schedule.")
+    @Nullable String due;
+
+    @Override
+    protected int run() {
+      if ((period == null) == (due == null)) {
+        throw CommandException.usage(
+            "give either --period or --due: 'lockstep jobs show' lists the periods");
+      }
+      String field = due == null ? "period" : "due";
+      String value = due == null ? Objects.requireNonNull(period) : withOffset(due);
+      ApiRequest request = ApiRequest.post("/v1/once/" + ApiRequest.escape(name) + ":reopen");
+      Json result = change(api(), request.body(Json.object().put(field, value)));
+      return report(output(), result, "The job '" + name + "' can run again for " + value + ".");
+    }
+
+    private String withOffset(String text) {
+      try {
+        return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(OffsetDateTime.parse(text));
+      } catch (DateTimeParseException withoutOffset) {
+        Times times = new Times(zone());
+        return times.format(parseTime("--due", text, times, Instant.now()));
+      }
+    }
+
+    private ZoneId zone() {
+      Json job = read(api(), ApiRequest.get(jobPath(name)).query("kind", "once"));
+      try {
+        return ZoneId.of(job.get("schedule").text("zone", ""));
+      } catch (DateTimeException e) {
+        throw CommandException.usage(
+            "the job has no schedule with a known zone: give --period, or --due with an offset");
+      }
+    }
+  }
+
+  private static String jobPath(String name) {
+    return "/v1/jobs/" + ApiRequest.escape(name);
+  }
+
+  private static Instant parseTime(String option, String text, Times times, Instant now) {
+    Instant time = times.parse(text, now);
+    if (time == null) {
+      throw CommandException.usage(
+          option + " '" + text + "' is not a time: give one such as 2027-03-01T03:00");
+    }
+    return time;
+  }
+
+  private static int report(Output output, Json result, String line) {
+    if (output.isJson()) {
+      output.json(result);
+    } else {
+      output.line(line);
+    }
+    return ExitStatus.OK;
+  }
+
+  /** Sends a request that nodes know from level 8 on. */
+  private static Json change(HttpApi api, ApiRequest request) {
+    try {
+      return api.call(request).json();
+    } catch (LockstepException e) {
+      if (UNKNOWN_ROUTE.contains(e.code())) {
+        throw CommandException.refused("this command needs a cluster at level 8: " + UPGRADE);
+      }
+      throw e;
     }
   }
 
@@ -149,16 +286,5 @@ public final class JobCommands {
       }
       throw e;
     }
-  }
-
-  private static String state(Json job) {
-    String state = job.text("state");
-    return job.flag("late") && !state.equals("late") ? state + ", late" : state;
-  }
-
-  private static String lastSuccess(Json job, Times times) {
-    return job.has("last_success")
-        ? Fields.time(job.get("last_success"), "start_time", times)
-        : "none";
   }
 }

@@ -55,18 +55,33 @@ abstract class GuardedCommand extends ClusterCommand {
     }
   }
 
+  /** Runs before the command ends with this status because its program cannot start. */
+  void cannotStart(int status) throws InterruptedException {}
+
   /** Checks the arguments and the program, and makes the launcher the owner of all grants. */
-  final Launcher prepare() throws IOException {
+  final Launcher prepare() throws IOException, InterruptedException {
     validate();
-    new Program(words, invocation().environment()).requireExecutable();
-    if (ownerName != null) {
-      setOwner(ownerName);
+    try {
+      new Program(words, invocation().environment()).requireExecutable();
+    } catch (CommandException e) {
+      cannotStart(e.status());
+      throw e;
     }
-    if (System.getProperty("lockstep.runnableJar") != null) {
+    if (isRunnableJar()) {
       output()
           .note(
               "no guard stops the command if this Java process is paused or killed: for production,"
                   + " use the packages for Linux");
+    }
+    return createLauncher();
+  }
+
+  /** Creates the launcher, and makes it the owner of all grants unless the user has named one. */
+  final Launcher createLauncher() throws IOException {
+    if (ownerName != null) {
+      setOwner(ownerName);
+    }
+    if (isRunnableJar()) {
       return new JvmLauncher(words);
     }
     ScriptLauncher launcher = ScriptLauncher.ofProcess();
@@ -74,5 +89,9 @@ abstract class GuardedCommand extends ClusterCommand {
       setOwner(launcher.owner());
     }
     return launcher;
+  }
+
+  private static boolean isRunnableJar() {
+    return System.getProperty("lockstep.runnableJar") != null;
   }
 }

@@ -1,7 +1,9 @@
 package io.lockstep.cli.run;
 
+import io.lockstep.cli.common.CommandException;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockBuilder;
+import io.lockstep.client.Schedule;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -11,7 +13,11 @@ import picocli.CommandLine.Option;
 /** {@code lockstep lock}. */
 @Command(
     customSynopsis = "lockstep lock NAME [OPTIONS] -- COMMAND...",
-    description = {"Run a command while holding a lock.", RunCommand.STOPPING},
+    description = {
+      "Run a command while holding a lock.",
+      RunCommand.STOPPING,
+      ScheduleOptions.VARIABLE
+    },
     footer = "Example: lockstep lock backup --wait 30s -- ./backup.sh --full")
 public final class LockCommand extends RunCommand<Grant> {
 
@@ -24,7 +30,9 @@ public final class LockCommand extends RunCommand<Grant> {
   @Option(names = "--shared", description = "Share the lock with other holders that give --shared.")
   boolean shared;
 
-  @Option(names = "--job", description = "Let 'lockstep jobs' list the runs under this lock.")
+  @Option(
+      names = "--job",
+      description = "Let 'lockstep jobs' list the runs under this lock. --cron does that too.")
   boolean job;
 
   @Option(
@@ -32,6 +40,8 @@ public final class LockCommand extends RunCommand<Grant> {
       paramLabel = "DURATION",
       description = "As --job. The job is late if a whole period of this length has no success.")
   @Nullable Duration every;
+
+  @Mixin final ScheduleOptions scheduleOptions = new ScheduleOptions();
 
   @Mixin final MaxHoldOption maxHold = new MaxHoldOption();
 
@@ -44,13 +54,37 @@ public final class LockCommand extends RunCommand<Grant> {
   }
 
   @Override
+  boolean isJob() {
+    return job || every != null || scheduleOptions.cron != null;
+  }
+
+  @Override
+  void validate() {
+    super.validate();
+    if (scheduleOptions.schedule() != null && every != null) {
+      throw CommandException.usage("give either --cron or --every, not both");
+    }
+  }
+
+  @Override
   Grant acquire() throws InterruptedException {
+    return builder().acquire(wait);
+  }
+
+  @Override
+  Grant acquireNow() throws InterruptedException {
+    return builder().acquire(Duration.ZERO);
+  }
+
+  private LockBuilder builder() {
+    Schedule schedule = scheduleOptions.schedule();
     LockBuilder lock = lockstep().lock(name).ttl(ttl);
     lock = shared ? lock.shared() : lock;
     lock = every != null ? lock.job(every) : job ? lock.job() : lock;
+    lock = schedule != null ? lock.job(schedule) : lock;
     lock = maxHold.addTo(lock, LockBuilder::maxHold);
     lock = outerGrants().addTo(lock, LockBuilder::whileHolding);
-    return (failOnDeadlock ? lock.failOnDeadlock() : lock).acquire(wait);
+    return failOnDeadlock ? lock.failOnDeadlock() : lock;
   }
 
   @Override

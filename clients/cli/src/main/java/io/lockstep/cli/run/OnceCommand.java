@@ -5,6 +5,7 @@ import io.lockstep.cli.common.Failures;
 import io.lockstep.client.Claim;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Once;
+import io.lockstep.client.Schedule;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -15,28 +16,37 @@ import picocli.CommandLine.Option;
 /** {@code lockstep once}. */
 @Command(
     customSynopsis =
-        "lockstep once NAME (--every DURATION | --period TEXT) [OPTIONS] -- COMMAND...",
+        "lockstep once NAME (--cron EXPR | --every DURATION | --period TEXT) [OPTIONS] --"
+            + " COMMAND...",
     description = {
       "Run a command on one host, until it has succeeded once in a period.",
+      "With --cron, the period is the latest due time on the leader's clock.",
       "Only the exit status 0 completes the period, and not after a signal to lockstep. In a"
           + " completed period the command does not run, and the exit status is 0.",
-      RunCommand.STOPPING
+      RunCommand.STOPPING,
+      ScheduleOptions.VARIABLE
     },
-    footer = "Example: lockstep once report --every 24h -- ./report.sh")
+    footer = {
+      "Examples:",
+      "  lockstep once report --cron '0 3 * * 1-5' --zone Europe/Berlin -- ./report.sh",
+      "  lockstep once cleanup --every 1h -- ./cleanup.sh"
+    })
 public final class OnceCommand extends RunCommand<Claim> {
+  @Mixin final ScheduleOptions scheduleOptions = new ScheduleOptions();
 
   @Option(
       names = "--every",
       paramLabel = "DURATION",
       description =
           "The length of a period. Periods count from 1970 on the clock of this host, so those"
-              + " of 24h begin at midnight UTC.")
+              + " of 24h begin at midnight UTC. With --period, it only states how often the job"
+              + " is due.")
   @Nullable Duration every;
 
   @Option(
       names = "--period",
       paramLabel = "TEXT",
-      description = "The name of the period, such as a date, instead of --every.")
+      description = "The name of the period, such as a date.")
   @Nullable String period;
 
   @Mixin final MaxHoldOption maxHold = new MaxHoldOption();
@@ -54,18 +64,34 @@ public final class OnceCommand extends RunCommand<Claim> {
   @Override
   void validate() {
     super.validate();
-    if ((every == null) == (period == null)) {
-      throw CommandException.usage("give either --every, as in --every 24h, or --period");
+    boolean scheduled = scheduleOptions.schedule() != null;
+    if (scheduled && (every != null || period != null)) {
+      throw CommandException.usage("--cron selects the period: omit --every and --period");
+    } else if (!scheduled && every == null && period == null) {
+      throw CommandException.usage(
+          "give --cron and --zone, or --every, as in --every 24h, or --period");
     }
   }
 
   @Override
+  boolean isJob() {
+    return true;
+  }
+
+  @Override
   Claim acquire() {
-    Once once =
-        every != null
-            ? lockstep().once(name, every)
-            : lockstep().once(name, Objects.requireNonNull(period));
-    return maxHold.addTo(once.ttl(ttl), Once::maxHold).claim();
+    return maxHold.addTo(once().ttl(ttl), Once::maxHold).claim();
+  }
+
+  private Once once() {
+    Schedule schedule = scheduleOptions.schedule();
+    if (schedule != null) {
+      return lockstep().once(name, schedule);
+    } else if (period == null) {
+      return lockstep().once(name, Objects.requireNonNull(every));
+    }
+    Once named = lockstep().once(name, period);
+    return every == null ? named : named.every(every);
   }
 
   @Override

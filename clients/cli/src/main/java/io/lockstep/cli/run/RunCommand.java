@@ -4,8 +4,14 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
+import io.lockstep.client.WorkResult;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.format.DateTimeFormatter;
+import java.util.Collections;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /**
@@ -22,6 +28,14 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
   static final String FAIL_ON_DEADLOCK =
       "Exit with 75 if the wait is part of a deadlock, and print the cycle.";
 
+  private static final String DUE = "LOCKSTEP_DUE";
+
+  /** The time for each request that records a program that cannot start. */
+  private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(3);
+
+  /** If the release of such a record fails, other hosts wait no longer than this. */
+  private static final Duration RECORD_TTL = Duration.ofSeconds(10);
+
   @Option(
       names = {"-E", "--conflict-exit-code"},
       paramLabel = "STATUS",
@@ -32,6 +46,16 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
   abstract String subject();
 
   abstract G acquire() throws InterruptedException;
+
+  /** Like {@link #acquire}, but does not wait for other holders. Only jobs need it. */
+  G acquireNow() throws InterruptedException {
+    return acquire();
+  }
+
+  /** Whether {@code lockstep jobs} lists the run. */
+  boolean isJob() {
+    return false;
+  }
 
   String remedyIfBusy() {
     return "try again later, or give a longer --wait";
@@ -94,6 +118,28 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
     }
   }
 
+  /** Records a failed run of a job, if the cluster gives the grant at once. */
+  @Override
+  final void cannotStart(int status) throws InterruptedException {
+    if (!isJob()) {
+      return;
+    }
+    limitTimeout(RECORD_TIMEOUT);
+    ttl = Collections.min(List.of(ttl, RECORD_TTL));
+    try {
+      createLauncher();
+      try (G grant = acquireNow()) {
+        grant.setResult(WorkResult.failure("exit status " + status));
+      }
+    } catch (IOException
+        | UncheckedIOException
+        | LockstepException
+        | CommandException
+        | IllegalArgumentException ignored) {
+      // The user must learn about the program, whatever else is wrong.
+    }
+  }
+
   private int refused(LockstepException refusal) {
     if (refusal.code().equals("period-done")) {
       return skip(ExitStatus.OK, subject() + " is done for this period");
@@ -117,7 +163,7 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
       throws IOException, InterruptedException {
     int status;
     try (Watchdog watchdog = watchdog(grant)) {
-      status = supervisor.run(name, grant, ttl, outerGrants().variableInside(grant), watchdog);
+      status = supervisor.run(name, grant, ttl, variables(grant), watchdog);
     }
     String failure = supervisor.failure();
     grant.setResult(supervisor.result(status));
@@ -133,6 +179,14 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
       throw new CommandException(ExitStatus.LOST, failure);
     }
     return status;
+  }
+
+  /** A grant that is not a job is a part of the enclosing job, so it passes that due time on. */
+  private String variables(G grant) {
+    String holding = outerGrants().variableInside(grant);
+    String due = grant.due().map(DateTimeFormatter.ISO_OFFSET_DATE_TIME::format).orElse("");
+    boolean hidesOuter = isJob() && invocation().environment().containsKey(DUE);
+    return due.isEmpty() && !hidesOuter ? holding : holding + " " + DUE + "=" + due;
   }
 
   /** Returns false if the grant was lost. */

@@ -48,13 +48,13 @@ final class Supervisor {
    * Lets the command begin, and returns its exit status when all its processes have ended. The
    * status has no meaning after a {@link #failure}.
    */
-  int run(String name, Grant grant, Duration ttl, String variable, Watchdog watchdog)
+  int run(String name, Grant grant, Duration ttl, String variables, Watchdog watchdog)
       throws IOException, InterruptedException {
     guard.adoptCommand();
     grant.onRenewed(() -> events.add(new Event.Renewed()));
     grant.onLost(() -> events.add(new Event.Lost()));
     guard.setDeadline(grant::remaining, ttl);
-    guard.startCommand(name, grant.token(), variable);
+    guard.startCommand(name, grant.token(), variables);
     while (!empty || (exit == null && failure == null)) {
       Event event = events.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS);
       if (event != null) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Acquires grants of every kind. */
@@ -48,8 +49,7 @@ final class GrantClient {
 
   /** Continues the request after an interrupt, which stays set. */
   Optional<Acquired> tryAcquireUninterruptibly(GrantRequest request) {
-    return unlessBusy(
-        () -> hold(request, api.callUninterruptibly(prepareImmediate(request, Duration.ZERO))));
+    return unlessBusy(() -> hold(request, send(request, Duration.ZERO, api::callUninterruptibly)));
   }
 
   Optional<Acquired> tryAcquire(GrantRequest request, Duration wait) throws InterruptedException {
@@ -77,7 +77,16 @@ final class GrantClient {
 
   /** Asks for the grant without a queue, and without renewing it. */
   Response send(GrantRequest request, Duration outageMax) {
-    return api.call(prepareImmediate(request, outageMax));
+    return send(request, outageMax, api::call);
+  }
+
+  private Response send(
+      GrantRequest request, Duration outageMax, Function<Request, Response> call) {
+    try {
+      return call.apply(prepareImmediate(request, outageMax));
+    } catch (LockstepException e) {
+      throw request.explain(e);
+    }
   }
 
   private Request prepareImmediate(GrantRequest request, Duration outageMax) {
@@ -114,7 +123,7 @@ final class GrantClient {
       if (e.code().equals("interrupted") && Thread.interrupted()) {
         throw new InterruptedException("The wait for " + request.names() + " was interrupted.");
       }
-      throw e;
+      throw request.explain(e);
     }
   }
 

@@ -31,6 +31,7 @@ final class UnmarkedResponses {
           shape("(GET|POST) /v1/latches/.+", "open", "arrived", "parties"),
           shape("GET /v1/once/.+", "state=free|running|done"),
           shape("POST /v1/once/.+:done", "state=done", "token=\\d+"),
+          shape("POST /v1/once/.+:reopen", "state=free"),
           shape("GET /v1/problems", "problems"),
           shape("GET /v1/problems/.+", "code", "title", "meaning"),
           shape("GET /v1/roles", "roles"),
@@ -46,6 +47,7 @@ final class UnmarkedResponses {
           shape("(GET|PUT) /v1/users/.+", "user", "roles"),
           shape("POST /v1/users/.+:issue", "id", "token"),
           shape("GET /v1/jobs/.+", "kind=once|lock", "runs"),
+          shape("POST /v1/jobs/.+:(pause|resume)", "paused=true|false"),
           shape("GET /readyz", "status=ok", "checks"),
           shape("DELETE /v1/(jobs|latches|once|roles|shards|users|worker-ids)/.+", "deleted=\\d+"));
 
