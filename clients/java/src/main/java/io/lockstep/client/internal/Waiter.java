@@ -157,7 +157,13 @@ final class Waiter {
       announce();
       return null;
     }
-    return accept(response.json(), present);
+    Json granted = response.json();
+    if (known != null && request.hasSchedule() && !granted.has("due")) {
+      // A ticket has no due time. A repeated acquire returns the same grant with it.
+      ticket = null;
+      return step();
+    }
+    return accept(granted, present);
   }
 
   private Request poll(String ticket, Duration wait) {

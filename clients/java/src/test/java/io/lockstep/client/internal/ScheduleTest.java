@@ -135,6 +135,21 @@ class ScheduleTest {
   }
 
   @Test
+  void waiterRepeatsTheAcquireIfItsTicketHasNoDueTime() throws InterruptedException {
+    node.script =
+        request -> {
+          if (!request.line().contains(":acquire")) {
+            return Reply.granted("l");
+          }
+          return requests("ticket=").isEmpty() ? afterAWait(request) : GRANTED;
+        };
+
+    assertEquals(DUE, client.lock("a").job(NIGHTLY).acquire(WAIT).due());
+
+    assertEquals(List.of("", "l", "l"), sent(":acquire", "lease"));
+  }
+
+  @Test
   void eachFormWithoutAWaitSendsTheLastSchedule() {
     node.script = _ -> GRANTED;
     LockBuilder lock = client.lock("a").job(NIGHTLY.due(PERIOD)).job(NIGHTLY).job();

@@ -109,7 +109,10 @@ class SchedulesIT {
 
     try (Grant manual = lock.acquire(Duration.ZERO)) {
       Thread.startVirtualThread(waiting);
-      Job.until("a waiter", () -> !lock.status().queue().isEmpty());
+      // After its first poll of 5 s, the client waits with a ticket.
+      Job.until(
+          "a waiter with a ticket",
+          () -> lock.status().queue().stream().anyMatch(w -> w.waitingFor().toSeconds() > 5));
     }
 
     assertEquals(Optional.of(OffsetDateTime.parse(DUE)), waiting.get());
