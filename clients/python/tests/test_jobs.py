@@ -1,6 +1,7 @@
 """The runs of jobs, and a replica that takes over."""
 
 import asyncio
+import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import lockstep.aio
@@ -20,6 +21,14 @@ class JobsTest(NodeTestCase):
         self.ls.lock(self.name).release()
         expected = [("failure", "KeyError"), ("stopped", "max-hold"), ("unknown", None)]
         self.assertEqual(expected, self.results())
+
+    def test_exit_inside_a_block_is_a_success_only_after_complete(self):
+        with self.assertRaises(SystemExit), self.ls.once(self.name, period="p"):
+            sys.exit(0)
+        with self.assertRaises(SystemExit), self.ls.once(self.name, period="p") as claim:
+            claim.complete()
+            sys.exit(0)
+        self.assertEqual([("stopped", "exit"), ("success", None)], self.results())
 
     def test_waiting_replica_takes_over_only_after_a_failure(self):
         async def replica(wait):

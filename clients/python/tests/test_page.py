@@ -6,7 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from support import BOUND, LeasesTestCase, node_url
+from support import BOUND, LeasesTestCase, node_url, send
 
 PAGE = Path(__file__).parents[3] / "docs/reference/python-client.md"
 EXAMPLES = re.findall("```python\n(.*?)```", PAGE.read_text(), re.DOTALL)
@@ -27,3 +27,5 @@ class PageTest(LeasesTestCase):
         expected = re.findall("#=> (.*)", program)
         self.assertTrue(expected)
         self.assertEqual(expected, [line for line in run.stdout.splitlines() if line in expected])
+        # The example that leaves its block before the exit has completed its period.
+        self.assertEqual("success", send("GET", "/v1/jobs/reminders")["runs"][0]["result"])

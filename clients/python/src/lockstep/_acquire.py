@@ -26,6 +26,7 @@ from ._intent import NO_INTENT, Intent, enclosing_grants
 from ._leases import Leases, lease_deletion, lease_renewal
 from ._process import check_process
 from ._request import Receipt, Request, Response
+from ._schedule import read_due
 from ._scope import current_scope
 from ._timer import LeaseTimer
 from ._waiting_room import Waiter, no_turn, not_free
@@ -141,11 +142,10 @@ class Acquisition(Generic[G]):
 
     def _acquire_if_free(self, end: float, wait: float) -> Acquired | None:
         """Needs only one request, and no permission for leases. Returns None to wait."""
-        request = self._target.acquisition(
-            {**self._fields, "ttl": self._ttl}, self._intent.headers(waits=wait > 0)
-        )
+        headers = self._intent.headers(waits=wait > 0)
         pause = _RETRY_PAUSE
         while True:
+            request = self._target.acquisition({**self._fields, "ttl": self._ttl}, headers)
             try:
                 response = self._create(request, self._target.release)
                 return self._hold(response, Expiry.of(response), None)
@@ -153,6 +153,9 @@ class Acquisition(Generic[G]):
                 left, is_claim = end - self._api.clock(), self._target.kind == "once"
                 if is_claim and left > 0 and error.code != "period-done":
                     # A period has no queue, so the client asks again.
+                    if "cron" in self._fields and "due" in error.problem:
+                        # A long wait can pass the next due time.
+                        self._fields = {**self._fields, "due": error.problem["due"]}
                     self._leave()
                     self._api.pause(min(left, random.uniform(pause / 2, pause)), self._cancelled)
                     pause = min(2 * pause, _POLL_MAX)
@@ -230,6 +233,10 @@ class Acquisition(Generic[G]):
             self._ticket = response.body["ticket"]
             self._report_busy()
             return None
+        if self._ticket and "cron" in self._fields and "due" not in response.body:
+            # A ticket has no due time. A repeated acquire returns the same grant with it.
+            self._ticket = None
+            return self._step(end)
         return self._hold(response, timer.expiry, lease)
 
     def _poll(self, request: Request, end: float) -> Response:
@@ -266,6 +273,10 @@ class Acquisition(Generic[G]):
 
     def _hold(self, granted: Response, expiry: Expiry, own_lease: OwnLease | None) -> Acquired:
         target, token, lease_id = self._target, granted.body["token"], granted.body["lease"]
+        due, period = None, self._fields.get("period", "")
+        if "cron" in self._fields:
+            due = read_due(granted.body["due"])
+            period = granted.body["period"] if target.kind == "once" else ""
         shares_token = target.kind == "semaphore"
         if own_lease and self._fields.get("mode") == "shared":
             shares_token = self._guards_accept_leases(lease_id)
@@ -275,7 +286,9 @@ class Acquisition(Generic[G]):
         )
         if limit := self._intent.hold_millis():
             timer.hold_end = timer.clock() + limit / 1000
-        return Acquired(target, token, lease_id, timer, cleanup, own_lease, shares_token)
+        return Acquired(
+            target, token, lease_id, timer, cleanup, own_lease, shares_token, due, period
+        )
 
     def _guards_accept_leases(self, lease_id: str) -> bool:
         """They do from level 3 on, which is also when renewals report "lost"."""

@@ -20,10 +20,11 @@ from ._leases import Leases
 from ._lock_status import LockStatus, read_lock_status
 from ._monitor import ConnectionState, Subscription
 from ._mutex import Mutex
-from ._once import Claim, period_at
+from ._once import Claim, choose_period
 from ._prefix_cache import PrefixCache
 from ._registration import Registration, take_registration
 from ._request import Request
+from ._schedule import Due, Zone, schedule_fields
 from ._settings import Settings, read_settings
 from ._shard import Shard, sign
 from ._shard_give_back import GiveBackRule
@@ -81,6 +82,10 @@ class Client:
         max_hold: Duration | None = None,
         fail_on_deadlock: bool = False,
         job: bool | Duration = False,
+        cron: str | None = None,
+        zone: Zone | None = None,
+        grace: Duration | None = None,
+        due: Due | None = None,
     ) -> Grant:
         """Acquires a lock, or several together. Raises BusyError when the wait is over.
 
@@ -92,11 +97,18 @@ class Client:
             max_hold: after this time the grant is in doubt for good, so that the work stops.
             fail_on_deadlock: a wait in a deadlock may raise LockstepError with the code "deadlock".
             job: `lockstep jobs` lists its runs. A duration is the period in which it must succeed.
+            cron, zone, grace, due: make it a job with a schedule, as for `once`. Unlike `once`,
+                a lock does not skip a finished due time.
         """
         names = tuple(dict.fromkeys((name, *more_names)))
         if shared and len(names) > 1:
             raise ValueError("Several locks cannot be shared. Acquire each one alone.")
-        fields = {"mode": "shared" if shared else None}
+        schedule = schedule_fields(cron, zone, grace, due)
+        if schedule and len(names) > 1:
+            raise ValueError("Several locks cannot have a schedule. Give one name.")
+        if schedule and not isinstance(job, bool):
+            raise ValueError("The job has both an interval and a schedule. Give job or cron.")
+        fields = {"mode": "shared" if shared else None, **schedule}
         intent = Intent(max_hold, fail_on_deadlock, job)
         acquisition = self._acquisition(Target("lock", names), fields, intent, ttl, wait, cancel)
         return self._leases.acquire(acquisition.take)
@@ -216,24 +228,34 @@ class Client:
         ttl: Duration = 15,
         max_hold: Duration | None = None,
         wait: Duration = 0,
+        cron: str | None = None,
+        zone: Zone | None = None,
+        grace: Duration | None = None,
+        due: Due | None = None,
     ) -> Claim:
         """Claims the work of a period. Raises BusyError if that work runs or is done.
 
         Args:
             every: the length of the periods, of which the first began on 1970-01-01 at 00:00 UTC.
-            period: your own name for the period, in place of `every`.
+            period: your own name for the period. `every` then only states the interval in which
+                the job must succeed.
             wait: the longest time to wait while another client runs it, to take over if that fails.
+            cron: a schedule such as "0 3 * * 1-5", in place of `every` and `period`. The period
+                is its latest due time, by the cluster's clock.
+            zone: the time zone of `cron`, such as "Europe/Berlin". A schedule needs it.
+            grace: the job is late if no run begins this long after a due time. The default is
+                10 minutes.
+            due: an earlier due time, to catch up. Text without an offset is a time in `zone`.
         """
-        if every is not None and period is None:
-            period = period_at(time.time(), every)
-        elif every is not None or period is None:
-            raise ValueError("Give either every or period.")
+        fields = schedule_fields(cron, zone, grace, due)
+        if not fields:
+            fields = {"period": choose_period(time.time(), every, period)}
+        elif every is not None or period is not None:
+            raise ValueError("cron chooses the period. Give neither every nor period with it.")
         job = every if every and millis("every", every) <= EVERY_MILLIS_MAX else False
         intent = Intent(max_hold, job=job, owner=self._api.settings.owner_name())
-        claim, target = partial(Claim, period=period), Target("once", (name,))
-        acquisition = Acquisition(
-            self._leases, claim, target, {"period": period}, ttl, wait, intent=intent
-        )
+        target = Target("once", (name,))
+        acquisition = Acquisition(self._leases, Claim, target, fields, ttl, wait, intent=intent)
         return self._leases.acquire(acquisition.take)
 
     def lease(self, ttl: Duration = 15, *, labels: Mapping[str, str] | None = None) -> Lease:

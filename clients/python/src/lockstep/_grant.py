@@ -4,6 +4,7 @@ import re
 import threading
 from collections.abc import Hashable
 from dataclasses import dataclass, replace
+from datetime import datetime
 from typing import Literal
 
 from ._cleanup import Cleanup
@@ -83,6 +84,8 @@ class Acquired:
     Attributes:
         own_lease: the lease, if the client has created it. A release then does not end it.
         shares_token: other holders can have the same token, so a guard names the lease too.
+        due: the due time, if the acquire has stated a schedule.
+        period: the period of a claim.
     """
 
     target: Target
@@ -92,6 +95,8 @@ class Acquired:
     cleanup: Cleanup
     own_lease: OwnLease | None
     shares_token: bool
+    due: datetime | None = None
+    period: str = ""
 
 
 class Guard:
@@ -118,11 +123,16 @@ class Guard:
 
 
 class Grant(Held, Guard):
-    """A grant belongs to no thread and is not re-entrant."""
+    """A grant belongs to no thread and is not re-entrant.
+
+    Attributes:
+        due: the due time of this run, with the offset of its zone. It is None without `cron`.
+    """
 
     def __init__(self, leases: Leases, acquired: Acquired) -> None:
         Held.__init__(self, leases, acquired.timer, acquired.cleanup)
         Guard.__init__(self, acquired)
+        self.due = acquired.due
         self._first_end = threading.Lock()
         self._enclosure: Enclosure | None = None
         self._result: dict[str, str] = {}

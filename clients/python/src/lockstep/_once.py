@@ -5,6 +5,7 @@ from datetime import datetime, timedelta
 from ._encoding import Duration, millis
 from ._errors import GrantLostError
 from ._grant import Acquired, Grant
+from ._intent import EVERY_MILLIS_MAX
 from ._leases import Leases
 from ._timer import GrantState
 
@@ -19,17 +20,31 @@ def period_at(unix_time: float, every: Duration) -> str:
     return start.isoformat(timespec="milliseconds" if start.microsecond else "seconds") + "Z"
 
 
+def choose_period(unix_time: float, every: Duration | None, period: str | None) -> str:
+    """With a named period, `every` is only the interval of the job."""
+    if period is None:
+        if every is None:
+            raise ValueError("The period is missing. Give cron, every or period.")
+        return period_at(unix_time, every)
+    if every is not None and not 1000 <= millis("every", every) <= EVERY_MILLIS_MAX:
+        raise ValueError(f"every is {every}. With a period, give 1 s to 366 days.")
+    return period
+
+
 class Claim(Grant):
     """The grant for the work of one period.
 
     A `with` block completes the claim. If the block raises an exception, or if `stop` is set at
     its end, it only releases the claim, and a client can claim the period again. With `stop` set,
     the end of the block raises GrantLostError.
+
+    Attributes:
+        period: the name of the period. With a schedule, it is the due time in UTC.
     """
 
-    def __init__(self, leases: Leases, acquired: Acquired, period: str) -> None:
+    def __init__(self, leases: Leases, acquired: Acquired) -> None:
         super().__init__(leases, acquired)
-        self.period = period
+        self.period = acquired.period
         self._is_completing = False
 
     def complete(self) -> None:

@@ -8,6 +8,7 @@ from functools import partial
 from .. import _client, _prefix_cache, _registration
 from .._encoding import Data, Duration
 from .._monitor import ConnectionState, Subscription
+from .._schedule import Due, Zone
 from .._settings import Settings, read_settings
 from .._shard_group import group_pages
 from .._shard_status import GroupSummary
@@ -60,6 +61,10 @@ class Client:
         max_hold: Duration | None = None,
         fail_on_deadlock: bool = False,
         job: bool | Duration = False,
+        cron: str | None = None,
+        zone: Zone | None = None,
+        grace: Duration | None = None,
+        due: Due | None = None,
     ) -> Opening[Grant]:
         """Acquires a lock, or several together. Raises BusyError when the wait is over."""
         lock = partial(
@@ -72,6 +77,10 @@ class Client:
             max_hold=max_hold,
             fail_on_deadlock=fail_on_deadlock,
             job=job,
+            cron=cron,
+            zone=zone,
+            grace=grace,
+            due=due,
         )
         return acquire(self._threads, Grant, lock, Wait(wait, "lock", (name, *more_names)))
 
@@ -185,6 +194,10 @@ class Client:
         ttl: Duration = 15,
         max_hold: Duration | None = None,
         wait: Duration = 0,
+        cron: str | None = None,
+        zone: Zone | None = None,
+        grace: Duration | None = None,
+        due: Due | None = None,
     ) -> Opening[Claim]:
         """Claims the work of a period. Raises BusyError if that work runs or is done."""
         function = partial(
@@ -195,6 +208,10 @@ class Client:
             ttl=ttl,
             max_hold=max_hold,
             wait=wait,
+            cron=cron,
+            zone=zone,
+            grace=grace,
+            due=due,
         )
         return acquire(self._threads, Claim, function, Wait(wait, "once", (name,)))
 

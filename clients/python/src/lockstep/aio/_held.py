@@ -182,6 +182,7 @@ class Grant(Held[_grant.Grant], _grant.Guard):
     def __init__(self, threads: Threads, blocking: _grant.Grant) -> None:
         Held.__init__(self, threads, blocking)
         _grant.Guard.__init__(self, blocking._acquired)
+        self.due = blocking.due
 
 
 class Leadership(Grant):
