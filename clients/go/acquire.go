@@ -33,6 +33,7 @@ type acquisition struct {
 	name      string
 	ttl, wait time.Duration
 	fields    fields
+	schedule  *Schedule
 
 	header         http.Header // has the options that older nodes must ignore
 	maxHold        time.Duration
@@ -113,6 +114,7 @@ func (a *acquisition) acquire(ctx context.Context) (granted leased, err error) {
 		case a.left() <= 0:
 			return granted, err
 		case details(err).Code == "period-running": // A period has no queue, so the client asks again.
+			a.keepDue(err)
 			sleep(ctx, min(a.left(), jitter(pause)))
 		case details(err).Is(ErrBusy): // errors.Is would also match the cause of a context.
 			a.queued = true
@@ -186,8 +188,12 @@ func (a *acquisition) awaitGrant(ctx context.Context, lease string) (leased, err
 		switch {
 		case isTemporary(err) && a.left() > 0:
 			a.pause(ctx, err)
-		case err != nil || polled.ticket == "":
+		case err != nil:
 			return polled, err
+		case polled.ticket == "" && ticket != "" && a.schedule != nil && polled.due.IsZero():
+			ticket = "" // A ticket has no due time. A repeated acquire returns the same grant with it.
+		case polled.ticket == "":
+			return polled, nil
 		case a.left() <= 0:
 			return polled, a.notGranted(ctx)
 		default:

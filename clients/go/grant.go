@@ -14,6 +14,8 @@ type Grant struct {
 	of       *acquisition
 	lease    string
 	token    int64
+	period   string
+	due      time.Time
 	keeper   *keeper
 	outer    *Grant
 	released atomic.Bool
@@ -66,10 +68,17 @@ func (g *Grant) guard() string {
 }
 
 // Period returns the name of the period under [Client.Once], and is empty otherwise.
+// Under [Client.OnceOn], it is the due time in UTC.
 func (g *Grant) Period() string {
-	period, _ := g.of.fields["period"].(string)
-	return period
+	if period, ok := g.of.fields["period"].(string); ok {
+		return period
+	}
+	return g.period
 }
+
+// Due returns the due time of this run, with the offset of its zone.
+// Without a [Schedule], it returns the zero time.
+func (g *Grant) Due() time.Time { return g.due }
 
 func (g *Grant) release(result string) error {
 	state := g.keeper.check()

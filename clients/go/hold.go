@@ -40,6 +40,7 @@ func MaxHold(limit time.Duration) GrantOption {
 
 // Job lets "lockstep jobs" list the runs under a lock. Unless every is 0, the job
 // is late if a whole period of that length, 1 s to 366 days, has no success.
+// It also states the interval of [Client.OnceFor].
 func Job(every time.Duration) GrantOption {
 	return func(a *acquisition) {
 		if a.header.Set("Lockstep-Job", "true"); every != 0 {
@@ -115,6 +116,9 @@ func (c *Client) hold(ctx context.Context, a *acquisition, work Work, options []
 	for _, apply := range options {
 		apply(a)
 	}
+	if err := a.addSchedule(); err != nil {
+		return err
+	}
 	c.holding.Add(1)
 	defer c.holding.Add(-1)
 	ctx, cancel := c.whileOpen(ctx)
@@ -123,7 +127,7 @@ func (c *Client) hold(ctx context.Context, a *acquisition, work Work, options []
 	if err != nil {
 		return err
 	}
-	grant := &Grant{of: a, lease: granted.lease, token: granted.token}
+	grant := &Grant{of: a, lease: granted.lease, token: granted.token, period: granted.period, due: granted.due}
 	grant.outer, _ = ctx.Value(grantKey{c}).(*Grant)
 	grant.keeper = c.keep(ctx, a.subject(), granted, a)
 	ctx = context.WithValue(grant.keeper.doubted, grantKey{c}, grant)

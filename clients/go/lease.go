@@ -20,6 +20,8 @@ type leased struct {
 	token  int64
 	ticket string // is set while the request waits
 	expiry expiry
+	period string
+	due    time.Time
 }
 
 type leaseTimes struct {
@@ -42,13 +44,18 @@ func (c *Client) sendForLease(ctx context.Context, k *call) (leased, error) {
 	}
 	var body struct {
 		ID, Lease, Ticket string
+		Period            string
+		Due               time.Time
 		Token             int64
 		leaseTimes
 	}
 	if err := response.Decode(&body); err != nil || response.Status == 202 {
 		return leased{ticket: body.Ticket}, err
 	}
-	return leased{lease: cmp.Or(body.Lease, body.ID), token: body.Token, expiry: body.from(response.sentAt)}, nil
+	return leased{
+		lease: cmp.Or(body.Lease, body.ID), token: body.Token, expiry: body.from(response.sentAt),
+		period: body.Period, due: body.Due,
+	}, nil
 }
 
 func leaseRenewal(id string) Request {

@@ -24,8 +24,12 @@ func (c *Client) Once(ctx context.Context, name string, every time.Duration, wor
 }
 
 // OnceFor is like [Client.Once], for a period with a name of your own, such as a date.
+// The option [Job] states the interval in which the job must succeed.
 func (c *Client) OnceFor(ctx context.Context, name, period string, work Work, options ...GrantOption) (bool, error) {
-	a := &acquisition{kind: onceKind, name: name, fields: fields{"period": period}}
+	return c.once(ctx, &acquisition{kind: onceKind, name: name, fields: fields{"period": period}}, work, options)
+}
+
+func (c *Client) once(ctx context.Context, a *acquisition, work Work, options []GrantOption) (bool, error) {
 	err := c.hold(ctx, a, work, options)
 	if code := details(err).Code; !a.hasRun && (code == "period-done" || code == "period-running" && a.wait <= 0) {
 		err = nil
