@@ -33,7 +33,7 @@ export class Acquisition {
   /** The client has created the lease, so a release does not end it. */
   queued = false;
   readonly #leases: Leases;
-  readonly #fields: object;
+  #fields: Record<string, unknown>;
   /** The options that older nodes must ignore. */
   readonly #headers: Record<string, string | undefined>;
   readonly #end: number;
@@ -73,10 +73,11 @@ export class Acquisition {
         return await this.#confirm(await (this.queued ? this.#waitInLine() : this.#takeIfFree()));
       } catch (error) {
         if (!this.#leftMs) throw error;
-        // A period has no queue, so the client asks again.
-        if (hasCode(error, "period-running"))
+        if (hasCode(error, "period-running")) {
+          // A period has no queue, so the client asks again.
+          this.#keepDue(error as LockstepError);
           await sleep(Math.min(this.#leftMs, jitter(pause)), this.options);
-        else if (hasCode(error, "lock-held")) this.queued = true;
+        } else if (hasCode(error, "lock-held")) this.queued = true;
         else if (isTemporary(error) || hasEnded(error)) await this.#pause(error);
         else throw error;
       }
@@ -87,6 +88,11 @@ export class Acquisition {
     return this.#leases.abandon(
       this.queued ? { ...leaseDeletion(lease), headers: ending.headers } : ending,
     );
+  }
+
+  /** Names the due time of a refusal in later attempts, because a wait can pass the next one. */
+  #keepDue({ problem: { due } }: LockstepError): void {
+    if (this.#fields.cron && due) this.#fields = { ...this.#fields, due };
   }
 
   /** Needs only one request, and no permission for leases. */
@@ -103,7 +109,7 @@ export class Acquisition {
   async #confirm(lease: Lease): Promise<Lease> {
     const { transport, target } = this;
     const { signal } = this.options;
-    const { id, token } = lease;
+    const { id, token, period, due } = lease;
     try {
       if (transport.now() >= lease.doubtAt) {
         lease = readLease(await send(transport, { ...target.renewal(id), signal }));
@@ -112,7 +118,7 @@ export class Acquisition {
         }
       }
       throwIfStopped(signal, "unknown");
-      return { ...lease, id, token };
+      return { ...lease, id, token, period, due };
     } catch (error) {
       await this.abandon(id);
       throw error;
@@ -143,7 +149,8 @@ export class Acquisition {
     const position = new Keeper(this.transport, "The position", lease, leaseRenewal(lease.id));
     try {
       const granted = await this.#awaitGrant(lease.id).finally(() => position.stop());
-      return { ...position.lease, id: lease.id, token: readLease(granted).token };
+      const { token, due } = readLease(granted);
+      return { ...position.lease, id: lease.id, token, due };
     } catch (error) {
       await this.abandon(lease.id);
       throw error;
@@ -155,9 +162,13 @@ export class Acquisition {
     for (let ticket: string | undefined; ;) {
       try {
         const answer = await this.#poll(lease, ticket, this.transport.now() < newUntil);
-        if (answer.status !== 202) return answer;
-        if (!this.#leftMs) this.#notGranted();
-        ({ ticket } = answer.json() as { ticket: string });
+        if (answer.status === 202) {
+          if (!this.#leftMs) this.#notGranted();
+          ({ ticket } = answer.json() as { ticket: string });
+        } else if (ticket && this.#fields.cron && !readLease(answer).due) {
+          // A ticket has no due time. A repeated acquire returns the same grant with it.
+          ticket = undefined;
+        } else return answer;
       } catch (error) {
         if (!isTemporary(error) || !this.#leftMs) throw error;
         await this.#pause(error);

@@ -8,6 +8,7 @@ import { enclosingGrants, hold } from "./hold.js";
 import { keysOf, write } from "./keys.js";
 import { runOnce } from "./once.js";
 import { KeptKey } from "./registration.js";
+import { SCHEDULE_OPTIONS, scheduleFields } from "./schedule.js";
 import { readSettings } from "./settings.js";
 import { sleep } from "./signals.js";
 import { Stream } from "./stream.js";
@@ -16,6 +17,7 @@ import { Transport } from "./transport.js";
 import type * as api from "./types.js";
 
 const GRANT_OPTIONS = ["waitMs", "ttlMs", "signal", "failOnDeadlock", "maxHoldMs"] as const;
+const ONCE_OPTIONS = ["everyMs", "period", "waitMs", "ttlMs", "signal", "maxHoldMs"] as const;
 /** A stored answer would not renew, and /v1/cluster stores none. */
 const KEYLESS = /^\w+ \/v1\/(cluster\b|touch\/)|^POST [^?]*(:renew($|\?)|\?(.*&)?verb=renew)/;
 
@@ -42,13 +44,16 @@ export class Lockstep {
   withLock<T>(name: string, options: api.LockOptions, work: api.Work<T>): Promise<T>;
   async withLock<T>(name: string, ...rest: WithWork<api.LockOptions, T>): Promise<T> {
     const [options = {}, work] = rest.length === 1 ? [undefined, ...rest] : rest;
-    checkOptions(options, ["shared", "job", ...GRANT_OPTIONS]);
+    checkOptions(options, ["shared", "job", ...SCHEDULE_OPTIONS, ...GRANT_OPTIONS]);
     const { shared, job = false } = options;
+    const schedule = scheduleFields(options);
+    if (schedule && typeof job !== "boolean")
+      throw new TypeError("The job has both an interval and a schedule. Give job or cron.");
     const header = typeof job === "boolean" ? String(job) : duration(checkPeriod("job", job));
     const target = new Target(
       "lock",
       name,
-      { mode: shared ? "shared" : undefined },
+      { mode: shared ? "shared" : undefined, ...schedule },
       job ? header : undefined,
     );
     return hold(this.#transport, target, options, work);
@@ -75,7 +80,7 @@ export class Lockstep {
     options: api.OnceOptions,
     work: (claim: api.Claim) => unknown,
   ): Promise<boolean> {
-    checkOptions(options, ["everyMs", "period", "waitMs", "ttlMs", "signal", "maxHoldMs"]);
+    checkOptions(options, [...ONCE_OPTIONS, ...SCHEDULE_OPTIONS]);
     return runOnce(this.#transport, name, options, work);
   }
 

@@ -15,6 +15,8 @@ interface Held {
   transport: Transport;
   keeper: Keeper;
   guard: string;
+  /** The period that the cluster has named for a claim. */
+  period: string;
   /** Its function has not settled. */
   isWorking: boolean;
 }
@@ -80,8 +82,9 @@ async function acquireAndRun<T>(
     );
     onAbort(keeper.doubted, () => scope.abort(keeper.doubted.reason));
     keeper.beginWork(options.maxHoldMs);
-    const grant = newGrant(keeper, scope.signal, own);
-    held.set(grant, { transport, keeper, guard: target.guard(lease), isWorking: true });
+    const grant = newGrant(keeper, scope.signal, own, lease.due);
+    const { period = "" } = lease;
+    held.set(grant, { transport, keeper, guard: target.guard(lease), period, isWorking: true });
 
     let [result] = await Promise.allSettled([
       enclosing.run([...outer, grant], () => run(work, grant)),
@@ -113,10 +116,11 @@ async function acquireAndRun<T>(
   }
 }
 
-function newGrant(keeper: Keeper, signal: AbortSignal, outer: Grant[]): Grant {
+function newGrant(keeper: Keeper, signal: AbortSignal, outer: Grant[], due?: string): Grant {
   return {
     token: keeper.lease.token,
     lease: keeper.lease.id,
+    ...(due && { due: new Date(due) }),
     signal,
     lost: keeper.lost,
     get remainingMs() {

@@ -15,6 +15,9 @@ const CLEAN_UP = { purpose: "clean-up", repeatable: true, background: true } as 
 export interface Lease {
   id: string;
   token: bigint;
+  /** Only the response to an acquire has these two. */
+  period?: string;
+  due?: string;
   ttlMs: number;
   start: number;
   renewAt: number;
@@ -26,6 +29,8 @@ export interface LeaseBody {
   id: string;
   lease?: string;
   token?: Integer;
+  period?: string;
+  due?: string;
   waited_ms?: number;
   ttl_ms: number;
   renew_after_ms: number;
@@ -42,6 +47,8 @@ export function toLease(body: LeaseBody, sentAt: number): Lease {
   return {
     id: body.lease ?? body.id,
     token: BigInt(body.token ?? 0),
+    period: body.period,
+    due: body.due,
     ttlMs: body.ttl_ms,
     start,
     renewAt: start + body.renew_after_ms,

@@ -1,7 +1,8 @@
 import { checkPeriod, checkWork } from "./arguments.js";
 import { duration } from "./encoding.js";
 import { hasCode } from "./errors.js";
-import { hold } from "./hold.js";
+import { detailsOf, hold } from "./hold.js";
+import { scheduleFields } from "./schedule.js";
 import { Target } from "./target.js";
 import type { Transport } from "./transport.js";
 import type { Claim, OnceOptions } from "./types.js";
@@ -15,14 +16,17 @@ export async function runOnce(
 ): Promise<boolean> {
   checkWork(work);
   const { everyMs, waitMs = 0 } = options;
-  if ((everyMs === undefined) === (options.period === undefined))
-    throw new TypeError("Give either everyMs or period.");
-  const period = options.period ?? periodAt(Date.now(), checkPeriod("everyMs", everyMs));
-  const target = new Target("once", name, { period }, everyMs ? duration(everyMs) : undefined);
+  const schedule = scheduleFields(options);
+  if (schedule && (everyMs !== undefined || options.period !== undefined))
+    throw new TypeError("cron chooses the period. Give neither everyMs nor period with it.");
+  const own = schedule ? undefined : choosePeriod(options);
+  const job = everyMs ? duration(everyMs) : undefined;
+  const target = new Target("once", name, schedule ?? { period: own }, job);
   let skipped = waitMs ? ["period-done"] : ["period-done", "period-running"];
   try {
     await hold(transport, target, { ...options, waitMs }, (grant) => {
       skipped = []; // From here on, such an error is the work's own.
+      const period = own ?? detailsOf(grant).period;
       return work(Object.assign(grant, { period }));
     });
     return true;
@@ -30,6 +34,16 @@ export async function runOnce(
     if (skipped.some((code) => hasCode(error, code))) return false;
     throw error;
   }
+}
+
+/** With a named period, `everyMs` is only the interval of the job. */
+function choosePeriod({ everyMs, period }: OnceOptions): string {
+  if (everyMs !== undefined) {
+    const length = checkPeriod("everyMs", everyMs);
+    return period ?? periodAt(Date.now(), length);
+  }
+  if (period !== undefined) return period;
+  throw new TypeError("The period is missing. Give cron, everyMs or period.");
 }
 
 /** Names a period after its start in UTC, as all clients do. */

@@ -36,17 +36,31 @@ export interface GrantOptions {
   maxHoldMs?: number;
 }
 
-export interface LockOptions extends GrantOptions {
+/** Says when a job is due. The cluster computes the due times, and the client starts nothing. */
+export interface ScheduleOptions {
+  /** Five fields such as `0 3 * * 1-5`, six with seconds first, or a word such as `@daily`. */
+  cron?: string;
+  /** The time zone of `cron`, such as `Europe/Berlin`. A schedule needs it. */
+  zone?: string;
+  /** The job is late if no run begins within it: 1 s to 7 days, and 10 minutes by default. */
+  graceMs?: number;
+  /** An earlier due time, to catch up. A string without an offset is a time in `zone`. */
+  due?: Date | string;
+}
+
+/** A schedule makes the lock a job. Unlike `once`, a lock does not skip a finished due time. */
+export interface LockOptions extends GrantOptions, ScheduleOptions {
   /** Shares the lock with other shared holders. */
   shared?: boolean;
   /** Lets `lockstep jobs` list its runs. A number is the period, in ms, in which it must succeed. */
   job?: boolean | number;
 }
 
-export interface OnceOptions extends Omit<GrantOptions, "failOnDeadlock"> {
+/** With a schedule, the period is its latest due time. */
+export interface OnceOptions extends Omit<GrantOptions, "failOnDeadlock">, ScheduleOptions {
   /** The length of the periods, which count from 1970 in UTC: 1 s to 366 days. */
   everyMs?: number;
-  /** Your own name for the period, in place of `everyMs`. */
+  /** Your own name for the period. `everyMs` is then the interval in which it must succeed. */
   period?: string;
   /** Waits while another client runs the work, to take over if it fails. The default is 0. */
   waitMs?: number;
@@ -70,6 +84,8 @@ export interface Grant {
   readonly token: bigint;
   /** The id of the grant's lease, which ends with the release. */
   readonly lease: string;
+  /** The due time of this run, if the call has a schedule. */
+  readonly due?: Date;
   /** Aborts when the work must stop: in doubt, with the caller's signal, or at `close`. */
   readonly signal: AbortSignal;
   /** Aborts at a loss. Another client may then hold the grant, so even a graceful stop must end. */
@@ -85,6 +101,7 @@ export interface Grant {
 
 /** The grant for the work of one period. */
 export interface Claim extends Grant {
+  /** The name of the period. With a schedule, it is the due time in UTC. */
   readonly period: string;
 }
 
