@@ -23,10 +23,10 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -168,14 +168,14 @@ class ScheduleTest {
     node.script = _ -> problem(400, code, "field", field);
     LockBuilder lock = client.lock("a").job(NIGHTLY);
 
-    for (Executable call :
-        List.<Executable>of(
+    for (Callable<?> call :
+        List.<Callable<?>>of(
             () -> client.once("a", NIGHTLY).claim(),
             () -> client.once("a", NIGHTLY).run(WAIT, _ -> {}),
             () -> lock.acquire(WAIT),
             () -> lock.tryAcquireFor(WAIT),
             () -> lock.asLock().tryLock())) {
-      LockstepException e = assertThrows(LockstepException.class, call);
+      LockstepException e = assertThrows(LockstepException.class, call::call);
       assertEquals(code, e.code());
       assertEquals(tooOld, e.getMessage().contains("Upgrade all nodes"), e.getMessage());
     }
@@ -185,8 +185,8 @@ class ScheduleTest {
 
   @Test
   void misuseFailsBeforeAnyRequest() {
-    for (Executable call :
-        List.<Executable>of(
+    for (Callable<?> call :
+        List.<Callable<?>>of(
             () -> Schedule.cron(" ", ZoneOffset.UTC),
             () -> NIGHTLY.grace(Duration.ofMillis(999)),
             () -> NIGHTLY.grace(Duration.ofDays(7).plusMillis(1)),
@@ -197,7 +197,7 @@ class ScheduleTest {
             () -> client.once("a", NIGHTLY).every(WAIT),
             () -> client.once("a", WAIT).every(WAIT),
             () -> client.once("a", "p").every(Duration.ZERO))) {
-      assertThrows(IllegalArgumentException.class, call);
+      assertThrows(IllegalArgumentException.class, call::call);
     }
     assertEquals(List.of(), node.lines());
   }
