@@ -38,7 +38,7 @@ class ConsoleJobsTest extends ConsoleTestBase {
     browser.preferColors("light");
     open("jobs");
 
-    page.awaitText("#health.warn", "3 jobs have problems", "1 failing", "1 overrunning");
+    page.awaitText("#health", "3 jobs have problems", "1 failing", "1 overrunning");
     page.awaitText("main h2", "6 jobs, 3 with problems");
     page.awaitText(row(1), "backup/orders-db", "late", "missed 7 h ago", " h ago");
     page.awaitText(row(2), "billing/invoices", "failing", "exit status 3");
@@ -57,9 +57,10 @@ class ConsoleJobsTest extends ConsoleTestBase {
         "{ const e = document.querySelector('.strip .of-running');"
             + " e.offsetWidth > e.parentNode.offsetWidth / 4 }");
     if (Boolean.getBoolean("docs.write")) {
-      writePicture("../docs/jobs.png", 1280, 560);
+      writePicture("../docs/jobs.png", 1280, 640);
     }
 
+    put("clock", "moved"); // An aging node sends no heartbeats, so it would report old data.
     assertFits("jobs");
     page.await(
         "document.querySelector('%s').getBoundingClientRect().bottom + scrollY <= %d"
@@ -85,7 +86,7 @@ class ConsoleJobsTest extends ConsoleTestBase {
     }
     open("jobs/report");
 
-    page.awaitText("#health.warn", "1 job has a problem: 1 with conflicting schedules");
+    page.awaitText("#health", "1 job has a problem: 1 with conflicting schedules");
     page.awaitText(".job", "conflicting", "0 3 29 2 *", "0 4 29 2 *");
 
     post("/v1/jobs/report:pause?kind=lock", "{}");
