@@ -177,7 +177,7 @@ class JobReportsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"400, bad-field", "409, level-too-low", "422, not-allowed"})
+  @CsvSource({"400, unknown-field", "409, level-too-low", "422, not-allowed"})
   void jobRunsWithoutARefusedScheduleAndStatesItAgainMuchLater(int status, String code)
       throws IOException {
     AtomicInteger refusals = new AtomicInteger();
@@ -212,6 +212,8 @@ class JobReportsIT {
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             if (body.contains("\"cron\"")) {
               refusals.incrementAndGet();
+              exchange.getResponseHeaders().set("Content-Type", "application/problem+json");
+              exchange.getResponseHeaders().set("Lockstep-Node", "n1");
               exchange.sendResponseHeaders(status, 0);
               exchange.getResponseBody().write("{\"code\":\"%s\"}".formatted(code).getBytes(UTF_8));
               return;
