@@ -15,6 +15,9 @@ _NUMBERS = ("revision", "mod_revision", "ttl_ms")
 _FIELDS = {
     "POST /v1/ids/.+:next": {"first": r"\d+", "last": r"\d+"},
     "GET /v1/once/.+": {"state": "free|running|done"},
+    "POST /v1/jobs/.+:fail": {"state": "failed"},
+    "POST /v1/jobs/.+:(pause|resume)": {"paused": "True|False"},
+    "POST /v1/once/.+:reopen": {"state": "free"},
     "POST /v1/once/.+:done": {"state": "done", "token": r"\d+"},
     "GET /v1/shards/.+": {"count": r"\d+", "worker_count": r"\d+"},
     "POST /v1/shards/.+:release": {"released": r"\d+"},

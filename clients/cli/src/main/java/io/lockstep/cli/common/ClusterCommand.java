@@ -68,6 +68,11 @@ public abstract class ClusterCommand extends BaseCommand {
     this.owner = owner;
   }
 
+  /** The owner that the command has set; empty if it has set none. */
+  protected final String statedOwner() {
+    return owner == null ? "" : owner;
+  }
+
   /** Shortens a longer timeout. Call it before the first use of the client. */
   protected final void limitTimeout(Duration max) {
     timeoutMax = max;

@@ -56,10 +56,10 @@ abstract class GuardedCommand extends ClusterCommand {
   }
 
   /** Runs before the command ends with this status because its program cannot start. */
-  void cannotStart(int status) throws InterruptedException {}
+  void cannotStart(int status) {}
 
   /** Checks the arguments and the program, and makes the launcher the owner of all grants. */
-  final Launcher prepare() throws IOException, InterruptedException {
+  final Launcher prepare() throws IOException {
     validate();
     try {
       new Program(words, invocation().environment()).requireExecutable();

@@ -54,8 +54,10 @@ public final class LockCommand extends RunCommand<Grant> {
   }
 
   @Override
-  boolean isJob() {
-    return job || every != null || scheduleOptions.cron != null;
+  @Nullable StatedJob job() {
+    return job || every != null || scheduleOptions.cron != null
+        ? new StatedJob(true, scheduleOptions, every, null)
+        : null;
   }
 
   @Override
@@ -68,15 +70,6 @@ public final class LockCommand extends RunCommand<Grant> {
 
   @Override
   Grant acquire() throws InterruptedException {
-    return builder().acquire(wait);
-  }
-
-  @Override
-  Grant acquireNow() throws InterruptedException {
-    return builder().acquire(Duration.ZERO);
-  }
-
-  private LockBuilder builder() {
     Schedule schedule = scheduleOptions.schedule();
     LockBuilder lock = lockstep().lock(name).ttl(ttl);
     lock = shared ? lock.shared() : lock;
@@ -84,7 +77,7 @@ public final class LockCommand extends RunCommand<Grant> {
     lock = schedule != null ? lock.job(schedule) : lock;
     lock = maxHold.addTo(lock, LockBuilder::maxHold);
     lock = outerGrants().addTo(lock, LockBuilder::whileHolding);
-    return failOnDeadlock ? lock.failOnDeadlock() : lock;
+    return (failOnDeadlock ? lock.failOnDeadlock() : lock).acquire(wait);
   }
 
   @Override

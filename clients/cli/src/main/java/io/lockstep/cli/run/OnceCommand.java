@@ -74,8 +74,8 @@ public final class OnceCommand extends RunCommand<Claim> {
   }
 
   @Override
-  boolean isJob() {
-    return true;
+  StatedJob job() {
+    return new StatedJob(false, scheduleOptions, every, period);
   }
 
   @Override

@@ -4,14 +4,12 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.WorkResult;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.format.DateTimeFormatter;
-import java.util.Collections;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
@@ -30,11 +28,8 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
 
   private static final String DUE = "LOCKSTEP_DUE";
 
-  /** The time for each request that records a program that cannot start. */
+  /** The timeout of the request that records a program that cannot start. */
   private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(3);
-
-  /** If the release of such a record fails, other hosts wait no longer than this. */
-  private static final Duration RECORD_TTL = Duration.ofSeconds(10);
 
   @Option(
       names = {"-E", "--conflict-exit-code"},
@@ -47,14 +42,9 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
 
   abstract G acquire() throws InterruptedException;
 
-  /** Like {@link #acquire}, but does not wait for other holders. Only jobs need it. */
-  G acquireNow() throws InterruptedException {
-    return acquire();
-  }
-
-  /** Whether {@code lockstep jobs} lists the run. */
-  boolean isJob() {
-    return false;
+  /** The job of the command; null unless {@code lockstep jobs} lists the run. */
+  @Nullable StatedJob job() {
+    return null;
   }
 
   String remedyIfBusy() {
@@ -118,19 +108,17 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
     }
   }
 
-  /** Records a failed run of a job, if the cluster gives the grant at once. */
+  /** Records a failed run of a job. */
   @Override
-  final void cannotStart(int status) throws InterruptedException {
-    if (!isJob()) {
+  final void cannotStart(int status) {
+    StatedJob job = job();
+    if (job == null) {
       return;
     }
     limitTimeout(RECORD_TIMEOUT);
-    ttl = Collections.min(List.of(ttl, RECORD_TTL));
     try {
       createLauncher();
-      try (G grant = acquireNow()) {
-        grant.setResult(WorkResult.failure("exit status " + status));
-      }
+      api().call(job.failedStart(name, statedOwner(), status));
     } catch (IOException
         | UncheckedIOException
         | LockstepException
@@ -185,7 +173,7 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
   private String variables(G grant) {
     String holding = outerGrants().variableInside(grant);
     String due = grant.due().map(DateTimeFormatter.ISO_OFFSET_DATE_TIME::format).orElse("");
-    boolean hidesOuter = isJob() && invocation().environment().containsKey(DUE);
+    boolean hidesOuter = job() != null && invocation().environment().containsKey(DUE);
     return due.isEmpty() && !hidesOuter ? holding : holding + " " + DUE + "=" + due;
   }
 

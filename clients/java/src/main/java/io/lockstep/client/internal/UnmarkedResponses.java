@@ -48,6 +48,7 @@ final class UnmarkedResponses {
           shape("POST /v1/users/.+:issue", "id", "token"),
           shape("GET /v1/jobs/.+", "kind=once|lock", "runs"),
           shape("POST /v1/jobs/.+:(pause|resume)", "paused=true|false"),
+          shape("POST /v1/jobs/.+:fail", "state=failed"),
           shape("GET /readyz", "status=ok", "checks"),
           shape("DELETE /v1/(jobs|latches|once|roles|shards|users|worker-ids)/.+", "deleted=\\d+"));
 

@@ -153,6 +153,7 @@ class SchedulesIT {
           return run("jobs show " + name).out().contains("failure: exit status " + status);
         });
     assertTrue(job(name).flag("failing"));
+    assertEquals(0, job(name).get("run").number("token"), "the run has taken no grant");
   }
 
   @Test
