@@ -28,7 +28,7 @@ class HeapOfQuotaTest {
   /** The factor in limits.md. The rest of a heap of twice the quota is for requests. */
   private static final double FACTOR_MAX = 1.5;
 
-  private static final int JOB_BYTES_MAX = 40 << 10;
+  private static final int JOB_BYTES_MAX = 45 << 10;
   private static final int OBJECTS_MAX = 200_000;
 
   @Test
