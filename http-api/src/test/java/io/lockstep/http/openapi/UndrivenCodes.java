@@ -66,6 +66,10 @@ final class UndrivenCodes {
           new Exemption(
               "user-quota-exceeded", (document, operation) -> true, "a quota: QuotasTest"),
           new Exemption("rate-limited", (document, operation) -> true, "a quota: QuotasTest"),
+          new Exemption(
+              "quota-exceeded",
+              (document, operation) -> operation.id().equals("failJobStart"),
+              "the table of jobs has a limit of its own"),
           new Exemption("ids-exhausted", (document, operation) -> true, "2^60 ids"),
           new Exemption(
               "too-many-workers",

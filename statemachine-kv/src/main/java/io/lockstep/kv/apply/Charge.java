@@ -120,6 +120,7 @@ sealed interface Charge {
   static Charge of(Command command) {
     return switch (command) {
       case Put _, Add _, LeaseGrant _, NamedLeaseGrant _, Proclaim _, ChangeAccess _ -> EVENTS;
+      case Command.FailStart _ -> EVENTS;
       case Txn _, Revert _ -> PUTS;
       case Undo undo -> undo.isStep() ? new UndoStep(undo.revision()) : PUTS;
       case LockAcquire acquire -> new Ticket(acquire);
@@ -145,7 +146,7 @@ sealed interface Charge {
       case LockRelease _, ReleaseAfter _, RenewWithTtl _ -> FREE;
       case CancelWait _, ConfirmWaiter _, LockForce _, Transfer _ -> FREE;
       case RemoveWorker _ -> FREE;
-      case BreakDeadlock _, ForgetJob _, Command.PauseJob _, Command.FailStart _ -> FREE;
+      case BreakDeadlock _, ForgetJob _, Command.PauseJob _ -> FREE;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> FREE;
       case OpenSession _, RevertNodes _, ImportNodes _ -> EVENTS;
       case EditNodes edit -> edit.write().onlyRemoves() ? FREE : EVENTS;

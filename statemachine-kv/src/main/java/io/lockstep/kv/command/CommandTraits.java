@@ -155,7 +155,7 @@ public record CommandTraits(
       case Command.ForgetJob _ ->
           row(17, SEVENTH, REMOVE, DELETES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.FailStart _ ->
-          row(18, EIGHTH, WRITE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+          row(18, EIGHTH, WRITE, GROWS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.PauseJob _ ->
           row(18, EIGHTH, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.OfBackups c -> ofBackups(c);

@@ -274,7 +274,6 @@ public final class ModelAnswers {
           Command.BreakDeadlock _,
           Command.ForgetJob _,
           Command.PauseJob _,
-          Command.FailStart _,
           Command.SetLeaderZone _ ->
           true;
       default -> false;
