@@ -110,6 +110,9 @@ func (a *acquisition) acquire(ctx context.Context) (granted leased, err error) {
 			}
 			a.abandon(granted.lease)
 		}
+		if run := a.client.config.Run; run != nil {
+			run.Refused(err)
+		}
 		switch {
 		case a.left() <= 0:
 			return granted, err

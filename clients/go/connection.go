@@ -60,6 +60,9 @@ func newConnection(client *Client, to route) *connection {
 func (c *connection) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, max(handshakeMax, c.client.config.Timeout))
 	defer cancel()
+	if run := c.client.config.Run; run != nil && run.Socket != "" {
+		network, address = "unix", run.Socket
+	}
 	plain, err := new(net.Dialer).DialContext(ctx, network, address)
 	if err != nil {
 		return nil, err

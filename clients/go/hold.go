@@ -165,5 +165,8 @@ func (c *Client) heldIn(ctx context.Context) (held []string) {
 			held = append(held, fmt.Sprintf("%s:%d", g.lease, g.token))
 		}
 	}
+	if c.config.Run != nil {
+		held = append(held, c.config.Run.Holding...)
+	}
 	return held
 }

@@ -14,6 +14,9 @@ var notASCII = regexp.MustCompile(`[^ -~]`)
 // result returns the value of Lockstep-Result. It has no message, because all readers of the name see it.
 func (g *Grant) result(ctx context.Context, err error) string {
 	_ = g.keeper.check() // It ends ctx if the process was paused for too long.
+	if run := g.of.client.config.Run; run != nil && run.Result != "" {
+		return run.Result
+	}
 	var exit interface{ ExitCode() int }
 	switch cause := context.Cause(ctx); {
 	case cause != nil && g.keeper.isOverdue():

@@ -52,6 +52,8 @@ func (a *acquisition) addSchedule() error {
 	}
 	if !s.Due.IsZero() {
 		a.fields["due"] = s.Due.UTC().Format(time.RFC3339Nano)
+	} else if run := a.client.config.Run; run != nil && run.Due != "" {
+		a.fields["due"] = run.Due
 	}
 	return nil
 }

@@ -30,6 +30,16 @@ type Config struct {
 	Logger       *slog.Logger
 	Now          clock.Clock
 	LookUp       func(ctx context.Context, host string) ([]string, error)
+	Run          *Run // is nil except in lockstep-run
+}
+
+// Run has what the program lockstep-run needs beyond the public API, for the one grant of its client.
+type Run struct {
+	Socket  string      // a Unix socket that replaces the address of each endpoint
+	Holding []string    // the grants of the enclosing commands
+	Due     string      // an earlier due time as the user wrote it, because only the cluster knows the zones
+	Refused func(error) // gets each failure of an attempt to acquire
+	Result  string      // the value of Lockstep-Result; the work sets it before it returns
 }
 
 // FromEnvironment returns the settings that apply without options.

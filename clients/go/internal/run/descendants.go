@@ -1,0 +1,135 @@
+//go:build linux
+
+package run
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"unsafe"
+)
+
+// Without /proc, each search tries the ids after its own, and one further part of all ids.
+const pidsMax, nearPids, partPids = 1 << 22, 1 << 15, 1 << 18
+
+// descendants finds the processes below this one. Only one goroutine may use it.
+type descendants struct {
+	hasProc  bool // The files in /proc list children, and belong to this namespace.
+	nextPart int
+}
+
+// adoptOrphans makes this process a subreaper, so that no descendant can leave it.
+func adoptOrphans() (*descendants, error) {
+	const setChildSubreaper = 36
+	if _, _, err := syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, 1, 0); err != 0 {
+		return nil, fmt.Errorf("cannot guard a command, because the system refuses a subreaper (%v): allow prctl, or use 'lockstep'", err)
+	}
+	reserveThreads()
+	self, _ := os.Readlink("/proc/self")
+	return &descendants{hasProc: self == strconv.Itoa(os.Getpid()) && exists("/proc/self/task/"+self+"/children")}, nil
+}
+
+// reserveThreads leaves idle threads behind. The runtime dies if it needs one more at a limit of processes.
+func reserveThreads() {
+	const spare = 3
+	var locked sync.WaitGroup
+	locked.Add(spare)
+	for range spare {
+		go func() {
+			runtime.LockOSThread()
+			defer runtime.UnlockOSThread()
+			locked.Done()
+			locked.Wait()
+		}()
+	}
+	locked.Wait()
+}
+
+// reap passes on each child that has ended, or with WUNTRACED has stopped. It reports whether any child is left.
+func reap(options int, changed func(pid int, status syscall.WaitStatus)) bool {
+	for {
+		var status syscall.WaitStatus
+		pid, err := syscall.Wait4(-1, &status, syscall.WNOHANG|options, nil)
+		if pid > 0 {
+			changed(pid, status)
+		} else if err != syscall.EINTR {
+			return err == nil
+		}
+	}
+}
+
+// below returns the children that are not spared, and with /proc their descendants.
+func (d *descendants) below(isSpared func(child int) bool) []int {
+	found := slices.DeleteFunc(d.children(), isSpared)
+	for i := 0; d.hasProc && i < len(found); i++ {
+		next, _ := listedChildren(found[i]) // The process may have exited.
+		found = append(found, next...)
+	}
+	return found
+}
+
+func (d *descendants) children() (found []int) {
+	self := os.Getpid()
+	if d.hasProc {
+		if found, err := listedChildren(self); err == nil {
+			return found
+		}
+		d.hasProc = false // No descriptor may be free.
+	}
+	part := d.nextPart
+	d.nextPart = (part + partPids) % pidsMax
+	for _, ids := range [][2]int{{self, self + nearPids}, {part, part + partPids}} {
+		for pid := ids[0] + 1; pid <= ids[1]; pid++ {
+			const byPid, options = 1, syscall.WEXITED | syscall.WNOHANG | syscall.WNOWAIT
+			var info [128]byte
+			_, _, err := syscall.RawSyscall6(syscall.SYS_WAITID, byPid, uintptr(pid), uintptr(unsafe.Pointer(&info)), options, 0, 0)
+			if err == 0 && !slices.Contains(found, pid) {
+				found = append(found, pid)
+			}
+		}
+	}
+	return found
+}
+
+// searchesForAll returns the number of calls of children that together find each child.
+func (d *descendants) searchesForAll() int {
+	if d.hasProc {
+		return 1
+	}
+	return pidsMax / partPids
+}
+
+func listedChildren(parent int) (children []int, err error) {
+	folder := fmt.Sprintf("/proc/%d/task/", parent)
+	threads, err := os.ReadDir(folder)
+	for _, thread := range threads {
+		list, _ := os.ReadFile(folder + thread.Name() + "/children") // The thread may have exited.
+		for word := range strings.FieldsSeq(string(list)) {
+			pid, _ := strconv.Atoi(word)
+			children = append(children, pid)
+		}
+	}
+	return children, err
+}
+
+// signalGroups sends one signal to each process group of these processes, which includes
+// their newest children. No other process can be in such a group, because each is in a new session.
+func signalGroups(pids []int, s syscall.Signal) {
+	signalled := map[int]bool{syscall.Getpgrp(): true}
+	for _, pid := range pids {
+		if group, err := syscall.Getpgid(pid); err == nil && group > 1 && !signalled[group] {
+			signalled[group] = true
+			_ = syscall.Kill(-group, s) // The caller searches again.
+		}
+	}
+}
+
+func sessionOf(pid int) int {
+	session, _, _ := syscall.RawSyscall(syscall.SYS_GETSID, uintptr(pid), 0, 0)
+	return int(session)
+}

@@ -1,0 +1,154 @@
+//go:build linux
+
+package run
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"lockstep.invalid/lockstep/clients/go/internal/clock"
+)
+
+// The guard kills the command this long before the end of the grant, if the holder has not.
+const guardMargin = 300 * time.Millisecond
+
+const (
+	notRenewed = "could not renew %s in time, and stopped the command: check the cluster and the network, or give a longer --ttl"
+	holderDied = "the process that held the grant has died, so the command was killed: run it again"
+)
+
+var now = clock.System()
+
+// A guard is the process that the caller knows. It ends the command if the holder dies or hangs.
+type guard struct {
+	call        *call
+	link        *link
+	processes   *descendants
+	inherited   []int // the children that the caller had before it became this program
+	holder      int
+	status      *syscall.WaitStatus // of the holder; nil while it runs
+	check       *check
+	deadline    <-chan time.Time // is nil unless the command may have a process
+	failure     string
+	interrupted atomic.Bool
+}
+
+func guardHolder(self string, arguments []string, c *call, caller Signals) (err error) {
+	g := &guard{call: c, check: &check{call: c}}
+	signals, children := caller.catch()
+	if g.processes, err = adoptOrphans(); err != nil {
+		return err
+	}
+	if g.reap() {
+		g.inherited = g.processes.children()
+	}
+	if err := g.startHolder(self, arguments, caller); err != nil {
+		return fmt.Errorf("cannot start the process that holds the grant: %v. Check the limits of processes and files, and call lockstep-run by its path", err)
+	}
+	go g.passOn(signals)
+	for received := g.link.received; received != nil || g.status == nil; {
+		select {
+		case m, isOpen := <-received:
+			if g.handle(m); !isOpen {
+				received = nil
+			}
+		case <-children:
+			g.reap()
+		case <-g.check.due:
+			g.check.advance(g.link)
+		case <-g.deadline:
+			g.failure = fmt.Sprintf(notRenewed, c.subject())
+			g.killAll()
+		}
+	}
+	return g.finish()
+}
+
+// startHolder leaves the word "lockstep" out of the arguments, so that pkill -f lockstep ends only one process.
+func (g *guard) startHolder(self string, arguments []string, caller Signals) error {
+	ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		return err
+	}
+	defer syscall.Close(ends[1])
+	g.link = newLink(ends[0])
+	words := append([]string{holderName, holderWord, fmt.Sprint(ends[1], caller.Ignored, caller.Blocked)}, arguments...)
+	attributes := &syscall.ProcAttr{Env: os.Environ(), Files: standardFiles, Sys: &syscall.SysProcAttr{Setsid: true}}
+	if g.holder, err = syscall.ForkExec("/proc/self/exe", words, attributes); err != nil {
+		if self, err = findProgram(self); err == nil {
+			g.holder, err = syscall.ForkExec(self, words, attributes)
+		}
+	}
+	return err
+}
+
+func (g *guard) passOn(signals chan os.Signal) {
+	for s := range signals {
+		if s == syscall.SIGINT {
+			g.interrupted.Store(true)
+		}
+		g.link.send(signalMessage, int64(s.(syscall.Signal)))
+	}
+}
+
+func (g *guard) handle(m message) {
+	switch m.kind {
+	case deadlineMessage:
+		g.deadline = time.After(time.Duration(m.number) - guardMargin - now())
+		go g.link.send(seenMessage, m.number) // A full socket must not block the deadline.
+	case startedMessage:
+		g.check.begin(m.number)
+	case doneMessage:
+		g.deadline = nil
+		g.check.stop()
+	}
+}
+
+// reap also continues a stopped holder, and reaps the orphans of a container.
+func (g *guard) reap() bool {
+	return reap(syscall.WUNTRACED, func(pid int, status syscall.WaitStatus) {
+		switch {
+		case status.Stopped() && pid == g.holder:
+			_ = syscall.Kill(pid, syscall.SIGCONT) // The deadline covers a failure.
+		case status.Stopped():
+		case pid == g.holder:
+			g.status, g.holder = &status, 0
+		case pid == g.check.pid:
+			g.check.exited(statusOf(status), g.link)
+		}
+	})
+}
+
+// killAll kills the holder too, and returns when no process of the command is left.
+func (g *guard) killAll() {
+	g.check.stop()
+	isForeign := func(child int) bool { return slices.Contains(g.inherited, child) || sessionOf(child) == sessionOf(0) }
+	for empty, pause := 0, time.Millisecond; empty < g.processes.searchesForAll() && g.reap(); empty++ {
+		if pids := g.processes.below(isForeign); len(pids) > 0 {
+			signalGroups(pids, syscall.SIGKILL)
+			time.Sleep(pause)
+			empty, pause = -1, min(pause+pause/4, time.Second)
+		}
+	}
+	g.deadline = nil
+}
+
+func (g *guard) finish() error {
+	if g.deadline != nil {
+		g.killAll()
+		return exit{lost, holderDied}
+	}
+	switch status := statusOf(*g.status); {
+	case g.status.Signaled() && g.failure != "":
+		return exit{lost, g.failure}
+	case g.status.Signaled():
+		return exit{lost, "the process that holds " + g.call.subject() + " was killed: check whether the command has run"}
+	case status == 128+int(syscall.SIGINT) && g.interrupted.Load():
+		dieOf(syscall.SIGINT) // A calling shell ends its loop only if SIGINT ends this process.
+	}
+	return exit{status: g.status.ExitStatus()}
+}

@@ -1,0 +1,159 @@
+//go:build linux
+
+package run
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+	"syscall"
+	"time"
+
+	lockstep "lockstep.invalid/lockstep/clients/go"
+	"lockstep.invalid/lockstep/clients/go/internal/config"
+)
+
+const holderName = "grant-holder"
+
+// A holder acquires the grant, lets a supervisor run the command, and releases the grant.
+type holder struct {
+	*supervisor
+	extras    config.Run
+	refusal   error // the client's last, which it does not return for a job
+	cancelled error // is set if the guard has ended the wait
+	hasRun    bool
+}
+
+func hold(c *call, guard *link, caller Signals) (err error) {
+	h := &holder{supervisor: &supervisor{call: c, guard: guard, blocked: caller.Blocked}}
+	_, h.children = caller.catch()                             // systemd and pkill send this process copies of the guard's signals.
+	_ = os.WriteFile("/proc/self/comm", []byte(holderName), 0) // Otherwise ps calls it "exe".
+	if h.processes, err = adoptOrphans(); err != nil {
+		return err
+	}
+	owner := c.values["--owner"]
+	if host, _ := os.Hostname(); !c.has("--owner") {
+		owner = fmt.Sprintf("%d@%s", os.Getppid(), host)
+	}
+	if _, err := findProgram(c.words[0]); err != nil {
+		if c.isJob() {
+			c.recordFailedStart(owner, exitOf(err).status)
+		}
+		return err
+	}
+	h.extras.Holding, h.extras.Due = outerGrants(), c.values["--due"]
+	client, err := connect(c, owner, &h.extras, durationMax)
+	if err != nil {
+		return err
+	}
+	err = h.acquireAndRun(client)
+	switch {
+	case h.cancelled != nil:
+		return h.cancelled
+	case h.hasRun:
+		return h.outcome(err)
+	case err == nil:
+		return h.skip(h.refusal)
+	}
+	return h.skip(err)
+}
+
+func (h *holder) acquireAndRun(client *lockstep.Client) error {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	granted, finished, ended := make(chan *lockstep.Grant), make(chan error), make(chan error)
+	progress, erase := time.NewTimer(durationMax), func() {}
+	queued := sync.OnceFunc(func() { progress.Reset(time.Second) })
+	h.extras.Refused = func(err error) {
+		if h.refusal = err; errors.Is(err, lockstep.ErrBusy) {
+			queued()
+		}
+	}
+	go func() {
+		ended <- h.call.underGrant(ctx, client, func(_ context.Context, grant *lockstep.Grant) error {
+			granted <- grant
+			return <-finished
+		})
+	}()
+	for received := h.guard.received; ; {
+		select {
+		case <-progress.C:
+			erase = sync.OnceFunc(showProgress("waiting for " + h.call.subject()))
+		case m, isOpen := <-received:
+			if h.cancelled = h.cancellation(m, isOpen); h.cancelled != nil {
+				received = nil
+				cancel()
+			}
+		case grant := <-granted:
+			progress.Stop()
+			erase()
+			if received, h.hasRun = nil, h.cancelled == nil; h.hasRun {
+				h.supervise(grant)
+				h.extras.Result = h.result()
+			}
+			finished <- nil
+		case err := <-ended:
+			erase()
+			return err
+		}
+	}
+}
+
+// cancellation returns nil unless the message ends the wait.
+func (h *holder) cancellation(m message, isOpen bool) error {
+	switch s := syscall.Signal(m.number); {
+	case !isOpen:
+		return exit{lost, "was killed while it waited for " + h.call.subject() + ", so the command did not run"}
+	case s == syscall.SIGTSTP:
+		note("cannot suspend while it waits for %s: end it with Ctrl-C", h.call.subject())
+	case s != syscall.SIGWINCH:
+		return exit{status: 128 + int(s)}
+	}
+	return nil
+}
+
+// skip explains why the command did not run. Cron mails all output, so a success only tells a terminal.
+func (h *holder) skip(err error) error {
+	refusal := new(lockstep.Error)
+	errors.As(err, &refusal)
+	status, reason := 0, "is done for this period"
+	if refusal.Is(lockstep.ErrBusy) {
+		var problem struct{ Holder struct{ Owner string } }
+		_ = json.Unmarshal(refusal.Problem, &problem) // The end of a wait names no holder.
+		if status, reason = h.call.conflictStatus, "is busy"; problem.Holder.Owner != "" {
+			reason += " (held by " + problem.Holder.Owner + ")"
+		}
+		if h.call.verb == "once" {
+			reason += ": another host runs it; try again later to take over if it fails"
+		} else {
+			reason += ": try again later, or give a longer --wait"
+		}
+	} else if refusal.Code != "period-done" {
+		return err
+	}
+	if status != 0 || isTerminal() {
+		note("the command did not run, because %s %s", h.call.subject(), reason)
+	}
+	return exit{status: status}
+}
+
+// outcome combines the end of the command with the failure of the release.
+func (h *holder) outcome(release error) error {
+	completes := h.call.verb == "once" && h.extras.Result == succeeded
+	switch isLost := errors.Is(release, lockstep.ErrLost); {
+	case release != nil && completes:
+		cause := exitOf(release)
+		return exit{cause.status, "the command succeeded, but could not complete the period, so it may run again: " + cause.message}
+	case isLost && h.failure == "":
+		return exit{lost, fmt.Sprintf("the command exited with status %d, but %s was lost by then: check for an overlap", h.status, h.call.subject())}
+	case !isLost && errors.Is(release, lockstep.ErrAfterWork):
+		warn("could not release %s, so it will expire: %s", h.call.subject(), exitOf(release).message)
+	}
+	if h.failure != "" {
+		return exit{lost, h.failure}
+	}
+	return exit{status: h.status}
+}
