@@ -111,7 +111,7 @@ func (s *supervisor) pause() time.Duration {
 	t := now()
 	switch {
 	case t >= s.killAt: // Many rounds mean a process of another user, or one that hangs in the kernel.
-		return min(tick, quickTick+(t-s.killAt)/4)
+		return min(tick, quickTick+max(0, t-s.killAt-time.Second)/4)
 	case !s.expired && s.termAt()-t < 2*tick, s.first == 0 && s.leftoversAt != never:
 		return quickTick
 	}
@@ -209,6 +209,9 @@ func (s *supervisor) signalAll(signal syscall.Signal) {
 	var pids []int
 	if s.first != 0 {
 		pids = append(pids, s.first)
+	}
+	if signal == syscall.SIGKILL && !s.processes.hasProc {
+		signalGroups(pids, signal) // The search takes long.
 	}
 	pids = append(pids, s.processes.below(s.hasLeft)...)
 	for _, pid := range pids {

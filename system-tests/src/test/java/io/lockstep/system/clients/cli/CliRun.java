@@ -29,9 +29,13 @@ public record CliRun(int status, String out, String err) {
 
   /** Runs the launcher, which the commands that run another command need. */
   static CliRun ofProcess(String endpoints, String... arguments) {
-    ProcessBuilder builder = new ProcessBuilder(Job.LAUNCHER);
+    return Runner.SHELL.run(endpoints, arguments);
+  }
+
+  static CliRun ofProgram(String program, Map<String, String> variables, String... arguments) {
+    ProcessBuilder builder = new ProcessBuilder(program);
     builder.command().addAll(List.of(arguments));
-    builder.environment().put("LOCKSTEP_ENDPOINTS", endpoints);
+    builder.environment().putAll(variables);
     try {
       Process process = builder.start();
       process.getOutputStream().close();

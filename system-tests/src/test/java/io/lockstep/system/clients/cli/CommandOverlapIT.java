@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -29,6 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @InGroup(Group.CLIENT_FAULTS)
 @Isolated("its commands have short leases")
+@ParameterizedClass
+@EnumSource(Runner.class)
 class CommandOverlapIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 2);
   private static final String TTL = "5s";
@@ -45,6 +49,7 @@ class CommandOverlapIT {
       cat <&8
       """;
 
+  @Parameter private Runner runner;
   @TempDir private static Path folder;
   private static Cluster cluster;
 
@@ -85,9 +90,9 @@ class CommandOverlapIT {
       try (FaultProxy proxy = FaultProxy.start(cluster.endpoints())) {
         List<Future<CliRun>> successors = new ArrayList<>();
         for (int round = first; round < Math.min(ROUNDS, first + fault.batch); round++) {
-          String lock = fault + "-" + round;
+          String lock = runner + "-" + fault + "-" + round;
           Job holder =
-              new Job(folder, join(proxy.endpoints()), STUBBORN, "lock", lock, "--ttl", TTL);
+              runner.job(folder, join(proxy.endpoints()), STUBBORN, "lock", lock, "--ttl", TTL);
           holders.add(holder);
           assertTrue(holder.awaitOutput("started").hasProcesses());
           successors.add(queueSuccessor(lock, holder));
@@ -105,12 +110,11 @@ class CommandOverlapIT {
     }
   }
 
-  private static Future<CliRun> queueSuccessor(String lock, Job holder) {
+  private Future<CliRun> queueSuccessor(String lock, Job holder) {
     List<String> words = new ArrayList<>(List.of("lock", lock, "--wait=30m", "--timeout=1m", "--"));
     words.addAll(holder.probe());
     var run =
-        new FutureTask<>(
-            () -> CliRun.ofProcess(join(cluster.endpoints()), words.toArray(String[]::new)));
+        new FutureTask<>(() -> runner.run(join(cluster.endpoints()), words.toArray(String[]::new)));
     Thread.ofPlatform().daemon().start(run);
     Job.until(
         "a waiter for " + lock,

@@ -15,9 +15,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@code lockstep} as the first process of a container. */
+/** Runs {@code lockstep} and {@code lockstep-run} as the first process of a container. */
 @ExtendWith(LockstepExtension.class)
 class FirstProcessIT {
   private static final String UNSHARE = "unshare --pid --fork --kill-child --mount-proc ";
@@ -51,12 +50,13 @@ class FirstProcessIT {
 
   @ParameterizedTest
   @CsvSource({
-    "lock first/lock -- sh -c, 7",
-    "shard first-shard --count=1 --quiet -- sh -c, 143",
-    WATCH + ", 143"
+    "SHELL, lock first/lock -- sh -c, 7",
+    "STATIC, lock first/lock -- sh -c, 7",
+    "SHELL, shard first-shard --count=1 --quiet -- sh -c, 143",
+    "SHELL, " + WATCH + ", 143"
   })
-  void reapsOrphansAndPassesOnSigterm(String command, int status) throws Exception {
-    try (Job job = start(command, ORPHAN).awaitOutput("reaped")) {
+  void reapsOrphansAndPassesOnSigterm(Runner runner, String command, int status) throws Exception {
+    try (Job job = start(runner, command, ORPHAN).awaitOutput("reaped")) {
       signalFirstProcess(job, "TERM");
       job.assertStatus(status);
       assertEquals("reaped\n", job.output());
@@ -74,9 +74,13 @@ class FirstProcessIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lock first/interrupted -- sh -c", WATCH})
-  void sigintEndsIt(String command) throws Exception {
-    try (Job job = start(command, "echo started; exec cat pipe").awaitOutput("started")) {
+  @CsvSource({
+    "SHELL, lock first/interrupted -- sh -c",
+    "STATIC, lock first/interrupted -- sh -c",
+    "SHELL, " + WATCH
+  })
+  void sigintEndsIt(Runner runner, String command) throws Exception {
+    try (Job job = start(runner, command, "echo started; exec cat pipe").awaitOutput("started")) {
       signalFirstProcess(job, "INT");
       job.assertStatus(130);
     }
@@ -84,7 +88,7 @@ class FirstProcessIT {
 
   @Test
   void watchKeepsTheStatusOfItsCommand() throws Exception {
-    try (Job job = start(WATCH, "exit 7")) {
+    try (Job job = start(Runner.SHELL, WATCH, "exit 7")) {
       job.assertStatus(7);
     }
   }
@@ -104,8 +108,9 @@ class FirstProcessIT {
     }
   }
 
-  private Job start(String command, String script) throws Exception {
-    return Job.shell(folder, endpoint, "exec " + UNSHARE + "lockstep $1 \"$2\"", command, script);
+  private Job start(Runner runner, String command, String script) throws Exception {
+    return runner.shell(
+        folder, endpoint, "exec " + UNSHARE + "lockstep $1 \"$2\"", command, script);
   }
 
   private static void signalFirstProcess(Job job, String signal) throws Exception {

@@ -3,6 +3,7 @@ package io.lockstep.system.clients.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockstep.conformance.FaultProxy;
 import io.lockstep.junit.LockstepExtension;
@@ -18,15 +19,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The command ends before its grant, whichever process of {@code lockstep} fails. */
+/** The command ends before its grant, whichever process of either program fails. */
 @ExtendWith(LockstepExtension.class)
 class GuardIT {
   private static final String STUBBORN =
@@ -41,14 +45,19 @@ class GuardIT {
     endpoint = node.endpoint();
   }
 
+  static Stream<Arguments> processes() {
+    return Stream.of(Runner.values())
+        .flatMap(runner -> runner.roles().stream().map(role -> Arguments.of(runner, role)));
+  }
+
   /** A ttl of one hour shows that the lock is released, and does not expire. */
   @ParameterizedTest
-  @CsvSource({"LAUNCHER, 1h, 137", "PARENT, 1h, 76", "GUARD, 1h, 76", "JVM, 4s, 76"})
-  void deathOfOneProcessKillsTheCommand(Role role, String ttl, int status) throws Exception {
+  @MethodSource("processes")
+  void deathOfOneProcessKillsTheCommand(Runner runner, Role role) throws Exception {
     String lock = "guard/killed-" + role;
-    try (Job job = holder(endpoint, lock, ttl)) {
+    try (Job job = holder(runner, endpoint, lock, role == Role.HOLDER ? "4s" : "1h")) {
       job.signal(role, "KILL");
-      job.assertStatus(status);
+      job.assertStatus(role == Role.LAUNCHER ? 137 : 76);
       assertTrue(role == Role.LAUNCHER || !job.hasProcesses());
       assertNextHolderFindsNoProcess(lock, job);
     }
@@ -74,23 +83,33 @@ class GuardIT {
   }
 
   @InGroup(Group.CLIENT_FAULTS)
-  @Test
-  void stoppedGuardStillEndsTheCommandWhenTheNetworkFails() throws Exception {
+  @ParameterizedTest
+  @MethodSource("processes")
+  void stoppedProcessStillEndsTheCommandWhenTheNetworkFails(Runner runner, Role role)
+      throws Exception {
     try (FaultProxy proxy = FaultProxy.start(List.of(URI.create(endpoint)));
-        Job job = holder(proxy.endpoints().getFirst().toString(), "guard/stopped", "4s")) {
-      job.signal(Role.GUARD, "STOP");
+        Job job = holder(runner, proxy.endpoints().getFirst().toString(), "guard/stopped", "4s")) {
+      ProcessHandle stopped = job.process(role).orElseThrow();
+      Job.signal(stopped, "STOP");
       proxy.silence();
       assertNextHolderFindsNoProcess("guard/stopped", job);
       proxy.heal();
+      Job.signal(stopped, "CONT");
       job.assertStatus(76);
     }
   }
 
   @InGroup(Group.CLIENT_FAULTS)
   @ParameterizedTest
-  @EnumSource(names = {"LAUNCHER", "PARENT", "GUARD"})
-  void stoppedProcessDoesNotKeepTheLockAfterTheCommand(Role role) throws Exception {
-    try (Job job = holder(endpoint, "guard/finished", "1h")) {
+  @CsvSource({
+    "SHELL, LAUNCHER",
+    "SHELL, PARENT",
+    "SHELL, GUARD",
+    "STATIC, LAUNCHER",
+    "STATIC, HOLDER"
+  })
+  void stoppedProcessDoesNotKeepTheLockAfterTheCommand(Runner runner, Role role) throws Exception {
+    try (Job job = holder(runner, endpoint, "guard/finished", "1h")) {
       job.signal(role, "STOP");
       job.finish();
       assertNextHolderFindsNoProcess("guard/finished", job);
@@ -109,9 +128,9 @@ class GuardIT {
     String sleepers = "for i in $(seq $1); do cat <&8 & done 8< pipe; echo started; wait";
     try (Job others =
             Job.shell(folder, endpoint, sleepers, "" + BYSTANDERS).awaitOutput("started");
-        Job job = holder(endpoint, "guard/work", "5s");
+        Job job = holder(Runner.SHELL, endpoint, "guard/work", "5s");
         Job trace = trace(job.process(Role.GUARD).orElseThrow())) {
-      ProcessHandle jvm = job.process(Role.JVM).orElseThrow();
+      ProcessHandle jvm = job.process(Role.HOLDER).orElseThrow();
       Job.signal(jvm, "STOP");
       trace.awaitStatus();
       assertFalse(job.hasProcesses());
@@ -131,10 +150,10 @@ class GuardIT {
   @InGroup(Group.CLIENT_FAULTS)
   @Test
   void guardThatCannotForkStillEndsTheCommand() throws Exception {
-    try (Job job = holder(endpoint, "guard/no-fork", "4s", "echo started; cat <&8");
+    try (Job job = holder(Runner.SHELL, endpoint, "guard/no-fork", "4s", "echo started; cat <&8");
         Job limit = failForks(job.process(Role.GUARD).orElseThrow())) {
       Job.until("a failed fork", () -> Files.readString(limit.file("trace")).contains("EAGAIN"));
-      ProcessHandle jvm = job.process(Role.JVM).orElseThrow();
+      ProcessHandle jvm = job.process(Role.HOLDER).orElseThrow();
       Job.signal(jvm, "STOP");
       try {
         assertNextHolderFindsNoProcess("guard/no-fork", job);
@@ -147,23 +166,75 @@ class GuardIT {
     }
   }
 
-  /** The JVM must continue the guard, wait for the end of a grace, and release. */
+  /** A stopped process must continue. The holder must wait for the end of a grace, and release. */
   @InGroup(Group.CLIENT_FAULTS)
-  @Test
-  void endingACommandNeedsNoNewThreadProcessOrFile() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"SHELL, GUARD", "STATIC, HOLDER"})
+  void endingACommandNeedsNoNewThreadProcessOrFile(Runner runner, Role stopped) throws Exception {
     String script = "(trap '' TERM; echo started; cat <&8) & wait";
-    try (Job job = holder(endpoint, "guard/exhausted", "1h", script)) {
-      ProcessHandle jvm = job.process(Role.JVM).orElseThrow();
+    try (Job job = holder(runner, endpoint, "guard/exhausted", "1h", script)) {
+      ProcessHandle jvm = job.process(Role.HOLDER).orElseThrow();
       try (Job files = Job.shell(folder, endpoint, "prlimit --nofile=3: --pid " + jvm.pid());
           Job forks = failForks(jvm)) {
         files.ok();
-        job.signal(Role.GUARD, "STOP");
+        job.signal(stopped, "STOP");
         job.signal("TERM");
         job.assertStatus(143);
         assertEquals("started\n", job.output());
         forks.awaitStatus();
       }
       assertNextHolderFindsNoProcess("guard/exhausted", job);
+    }
+  }
+
+  /** SIGCONT does not help a holder that hangs in a system call. */
+  @InGroup(Group.CLIENT_FAULTS)
+  @ParameterizedTest
+  @EnumSource
+  void commandEndsWhileItsHolderHangs(Runner runner) throws Exception {
+    String script = "exec strace -f -e inject=all:delay_enter=600s -o trace -p $1";
+    try (Job job = holder(runner, endpoint, "guard/hung", "4s")) {
+      String pid = "" + job.process(Role.HOLDER).orElseThrow().pid();
+      try (Job _ = Job.shell(folder, endpoint, script, pid).awaitOutput("attached")) {
+        assertNextHolderFindsNoProcess("guard/hung", job);
+      }
+      job.assertStatus(76);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LAUNCHER, 137", "HOLDER, 76"})
+  void staticProgramFindsTheProcessesWithoutProc(Role role, int status) throws Exception {
+    try (Job probe = Job.shell(folder, endpoint, "unshare --mount true")) {
+      assumeTrue(probe.awaitStatus() == 0, "needs the permission to create namespaces");
+    }
+    String script =
+        """
+        exec unshare --mount sh -c 'mount -t tmpfs none /proc; exec "$@"' sh \
+          lockstep lock guard/no-proc --ttl 8s -- bash -c "exec 8< pipe 9> running; flock 9; $1"
+        """;
+    try (Job job = Runner.STATIC.shell(folder, endpoint, script, STUBBORN).awaitOutput("started")) {
+      // Only /proc gives the holder its name.
+      ProcessHandle holder = job.client().children().findFirst().orElseThrow();
+      Job.signal(role == Role.HOLDER ? holder : job.client().toHandle(), "KILL");
+      job.assertStatus(status);
+      assertNextHolderFindsNoProcess("guard/no-proc", job);
+    }
+  }
+
+  /** A process substitution of the caller is a child of the launcher. */
+  @ParameterizedTest
+  @EnumSource
+  void earlierChildOfTheCallerSurvivesTheDeathOfTheHolder(Runner runner) throws Exception {
+    String script =
+        """
+        exec > >(setsid sh -c 'cat; echo survived')
+        exec lockstep lock "$1" -- sh -c 'echo started; cat pipe'
+        """;
+    try (Job job = runner.shell(folder, endpoint, script, "guard/child-" + runner)) {
+      job.awaitOutput("started").signal(Role.HOLDER, "KILL");
+      job.assertStatus(76);
+      Job.until("the end of the earlier child", () -> job.output().contains("survived"));
     }
   }
 
@@ -188,12 +259,13 @@ class GuardIT {
         .toList();
   }
 
-  private Job holder(String endpoints, String lock, String ttl) throws Exception {
-    return holder(endpoints, lock, ttl, STUBBORN);
+  private Job holder(Runner runner, String endpoints, String lock, String ttl) throws Exception {
+    return holder(runner, endpoints, lock, ttl, STUBBORN);
   }
 
-  private Job holder(String endpoints, String lock, String ttl, String script) throws Exception {
-    return new Job(folder, endpoints, script, "lock", lock, "--ttl", ttl).awaitOutput("started");
+  private Job holder(Runner runner, String endpoints, String lock, String ttl, String script)
+      throws Exception {
+    return runner.job(folder, endpoints, script, "lock", lock, "--ttl", ttl).awaitOutput("started");
   }
 
   private void assertNextHolderFindsNoProcess(String lock, Job former) {

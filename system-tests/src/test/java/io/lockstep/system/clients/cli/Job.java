@@ -27,11 +27,11 @@ final class Job implements AutoCloseable {
   static final String LAUNCHER = HOME.resolve("bin/lockstep-cli").toString();
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  /** The processes of {@code lockstep} beside the command. */
+  /** The processes beside the command. {@link Runner#roles} has those of each program. */
   enum Role {
     LAUNCHER,
     PARENT,
-    JVM,
+    HOLDER,
     GUARD
   }
 
@@ -44,7 +44,7 @@ final class Job implements AutoCloseable {
     this(
         parent,
         Map.of("LOCKSTEP_ENDPOINTS", endpoints),
-        commandLine("exec 8< pipe 9> running; flock 9; " + script, arguments));
+        commandLine(Runner.SHELL, script, arguments));
   }
 
   Job(Path parent, Map<String, String> environment, List<String> command) throws Exception {
@@ -63,16 +63,13 @@ final class Job implements AutoCloseable {
   /** Runs a script of bash that finds {@code lockstep} on its PATH. */
   static Job shell(Path parent, String endpoints, String script, String... arguments)
       throws Exception {
-    List<String> command = new ArrayList<>(List.of("bash", "-c", script, "script"));
-    command.addAll(List.of(arguments));
-    String path = HOME.resolve("bin") + ":" + System.getenv("PATH");
-    return new Job(parent, Map.of("LOCKSTEP_ENDPOINTS", endpoints, "PATH", path), command);
+    return Runner.SHELL.shell(parent, endpoints, script, arguments);
   }
 
-  private static List<String> commandLine(String script, String... arguments) {
-    List<String> words = new ArrayList<>(List.of(LAUNCHER));
+  static List<String> commandLine(Runner runner, String script, String... arguments) {
+    List<String> words = new ArrayList<>(List.of(runner.path()));
     words.addAll(List.of(arguments));
-    words.addAll(List.of("--", "bash", "-c", script));
+    words.addAll(List.of("--", "bash", "-c", "exec 8< pipe 9> running; flock 9; " + script));
     return words;
   }
 
@@ -90,7 +87,9 @@ final class Job implements AutoCloseable {
     return switch (role) {
       case LAUNCHER -> Optional.of(client.toHandle());
       case PARENT -> children.filter(Job::isJava).findFirst().flatMap(ProcessHandle::parent);
-      case JVM -> children.filter(Job::isJava).findFirst();
+      case HOLDER ->
+          Stream.concat(children.filter(Job::isJava), client.children().filter(Job::isStaticHolder))
+              .findFirst();
       case GUARD ->
           children
               .filter(Job::isJava)
@@ -98,6 +97,15 @@ final class Job implements AutoCloseable {
               .filter(child -> child.info().commandLine().orElse("").contains("$GUARD"))
               .findFirst();
     };
+  }
+
+  /** The holder of {@code lockstep-run} takes this name when it catches signals. */
+  private static boolean isStaticHolder(ProcessHandle process) {
+    try {
+      return Files.readString(Path.of("/proc/" + process.pid(), "comm")).equals("grant-holder\n");
+    } catch (IOException exited) {
+      return false;
+    }
   }
 
   private static boolean isJava(ProcessHandle process) {

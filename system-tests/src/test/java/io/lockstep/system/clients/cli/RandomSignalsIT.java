@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -29,10 +32,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dshell.seeds=100} gives a long run.
  */
 @ExtendWith(LockstepExtension.class)
+@ParameterizedClass
+@EnumSource(Runner.class)
 class RandomSignalsIT {
   private static final Map<String, Integer> NUMBERS =
       Map.of("HUP", 1, "INT", 2, "KILL", 9, "USR1", 10, "TERM", 15);
-  private static final List<Role> ROLES = List.of(Role.values());
   private static final List<String> SIGNALS =
       List.of("HUP", "INT", "USR1", "TERM", "HUP", "INT", "USR1", "TERM", "STOP", "STOP", "KILL");
 
@@ -48,6 +52,7 @@ class RandomSignalsIT {
       exit 7;
       """;
 
+  @Parameter private Runner runner;
   @TempDir private Path folder;
 
   static IntStream seeds() {
@@ -58,12 +63,12 @@ class RandomSignalsIT {
   @MethodSource("seeds")
   void commandsNeverOverlapAndLeaveNothingBehind(int seed, LockstepNode node) throws Exception {
     Random random = new Random(seed * 7919L);
-    String lock = "random/" + seed;
+    String lock = "random/" + runner + seed;
     List<Competitor> competitors = new ArrayList<>();
     try {
       for (int i = 0; i < 3; i++) {
         String script = "exec lockstep lock $1 --ttl 5s --wait 5m -- perl -e \"$2\"";
-        competitors.add(new Competitor(Job.shell(folder, node.endpoint(), script, lock, WORK)));
+        competitors.add(new Competitor(runner.shell(folder, node.endpoint(), script, lock, WORK)));
       }
       for (int step = 0; step < 10; step++) {
         awaitAll(competitors, random.nextInt(step == 0 ? 2000 : 400));
@@ -75,9 +80,9 @@ class RandomSignalsIT {
       for (Competitor competitor : competitors) {
         competitor.check();
       }
-      // Only a killed JVM leaves its lock to expire.
+      // Only a killed holder leaves its lock to expire.
       String wait = competitors.stream().anyMatch(each -> each.disturbed) ? "1m" : "0s";
-      CliRun.ofProcess(node.endpoint(), "lock", lock, "--wait", wait, "--", "true").ok();
+      runner.run(node.endpoint(), "lock", lock, "--wait", wait, "--", "true").ok();
     } finally {
       for (Competitor competitor : competitors) {
         competitor.job.close();
@@ -94,13 +99,14 @@ class RandomSignalsIT {
     CompletableFuture.allOf(exits).completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).join();
   }
 
-  private static void act(Random random, List<Competitor> competitors) throws Exception {
+  private void act(Random random, List<Competitor> competitors) throws Exception {
     Competitor target = competitors.get(random.nextInt(competitors.size()));
     boolean preferHolder = random.nextInt(4) > 0;
     for (Competitor competitor : competitors) {
       target = preferHolder && competitor.isWorking() ? competitor : target;
     }
-    Role role = random.nextBoolean() ? Role.LAUNCHER : ROLES.get(random.nextInt(ROLES.size()));
+    List<Role> roles = runner.roles();
+    Role role = random.nextBoolean() ? Role.LAUNCHER : roles.get(random.nextInt(roles.size()));
     String signal = SIGNALS.get(random.nextInt(SIGNALS.size()));
     int pauseMillis = random.nextInt(8) == 0 ? 5000 : random.nextInt(500);
     if (random.nextInt(6) == 0) {

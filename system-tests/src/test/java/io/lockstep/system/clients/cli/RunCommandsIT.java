@@ -22,16 +22,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code lock}, {@code elect}, {@code semaphore} and {@code once}. */
 @ExtendWith(LockstepExtension.class)
 @SuppressWarnings("try") // grants are held for the time of a block
+@ParameterizedClass
+@EnumSource(Runner.class)
 class RunCommandsIT {
   private static final String BLOCK = "echo started; cat <&8";
 
+  @Parameter private Runner runner;
   @TempDir private Path folder;
   private String endpoint;
   private Lockstep lockstep;
@@ -70,7 +76,7 @@ class RunCommandsIT {
 
   @Test
   void onlySuccessWithoutSignalCompletesThePeriod() throws Exception {
-    String once = "once run/once --every=36500d";
+    String once = "once run/once-" + runner + " --every=36500d";
     run(once + " -- false").failed(1);
     try (Job job = job("trap 'exit 0' TERM; " + BLOCK, once).awaitOutput("started")) {
       job.signal("TERM");
@@ -90,7 +96,7 @@ class RunCommandsIT {
           'cat; echo "$LC_ALL"; printf "%s|" "$LOCKSTEP_LOCK_NAME" "$@" | od -An -tx1 -w99' \
           sh '' '$a *' '\\n' $'\\xff\\n' -- -h @x
         """;
-    List<String> command = List.of("bash", "-c", script, Job.HOME + "/bin/lockstep-cli");
+    List<String> command = List.of("bash", "-c", script, runner.path());
     try (Job job = new Job(folder, Map.of("LOCKSTEP_ENDPOINTS", endpoint), command)) {
       job.assertStatus(0);
       String bytes = "72 75 6e 2f c3 a4 7c 7c 24 61 20 2a 7c 5c 6e 7c ff 0a 7c 2d 2d 7c 2d 68 7c";
@@ -135,6 +141,53 @@ class RunCommandsIT {
     run("lock run/daemon -- true").ok();
   }
 
+  @Test
+  void daemonWithoutTheIdOutlivesTheGrant() throws Exception {
+    try (Job job = job("env -u LOCKSTEP_RUN setsid --fork cat <&8", "lock run/left")) {
+      job.assertStatus(0);
+      assertTrue(job.hasProcesses());
+    }
+  }
+
+  @Test
+  void nestedCommandNamesItsOuterGrantSoThatADeadlockIsFound() throws Exception {
+    String inner = "'%s' lock run/cycle --wait=1h --fail-on-deadlock -- true";
+    try (Job job = job(inner.formatted(runner.path()), "lock run/cycle")) {
+      job.assertStatus(75);
+      assertTrue(job.output().endsWith("(deadlock)\n"), job.output());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "lock, --job, true, 0, success",
+    "lock, --every=1h, false, 1, failure: exit status 1",
+    "lock, --job --max-hold=1ms, sleep 600, 76, stopped: max-hold",
+    "once, --every=1h, ./missing, 127, failure: exit status 127",
+    "once, --cron=@daily --zone=UTC --grace=1h, /, 126, failure: exit status 126",
+    "elect, --check=false --check-interval=1ms, sleep 600, 76, stopped: check failed"
+  })
+  void clusterLearnsTheResult(
+      String kind, String options, String words, int status, String result) {
+    String name = "run/result-" + runner + status + kind;
+    String show = (kind.equals("elect") ? "elections history " : "jobs show ") + name;
+    // The record of a program that cannot start has a short timeout, which a busy machine can need.
+    Job.until(
+        result,
+        () -> {
+          run(String.join(" ", kind, name, options, "--", words)).failed(status);
+          return CliRun.of(endpoint, show.split(" ")).out().contains(result);
+        });
+  }
+
+  @Test
+  void dueTimeRunsOnceAndReachesTheCommand() {
+    String once = "once run/due-" + runner + " --cron=@daily --zone=Europe/Berlin";
+    String catchUp = once + " --due=2025-07-01T00:00 -- printenv LOCKSTEP_DUE";
+    assertEquals("2025-07-01T00:00:00+02:00\n", run(catchUp).ok());
+    assertEquals("", run(catchUp).ok());
+  }
+
   @InGroup(Group.VERIFY)
   @Test
   void forcedReleaseKillsTheCommand() throws Exception {
@@ -151,7 +204,7 @@ class RunCommandsIT {
     String script = "trap 'echo cleaned; exit 0' TERM; " + BLOCK;
     try (FaultProxy proxy = FaultProxy.start(List.of(URI.create(endpoint)));
         Job job =
-            new Job(
+            runner.job(
                 folder,
                 proxy.endpoints().getFirst().toString(),
                 script,
@@ -189,17 +242,17 @@ class RunCommandsIT {
     "lock run/bad -- /, 126, not an executable"
   })
   void wrongArgumentsGiveOneLine(String arguments, int status, String remedy) {
-    String error = CliRun.of(System.getenv(), "", arguments.split(" ")).failed(status);
+    String error = run(arguments).failed(status);
     assertTrue(error.contains(remedy), error);
     assertEquals(1, error.lines().count(), error);
   }
 
   private Job job(String script, String arguments) throws Exception {
-    return new Job(folder, endpoint, script, arguments.split(" "));
+    return runner.job(folder, endpoint, script, arguments.split(" "));
   }
 
   private CliRun run(String arguments) {
-    return CliRun.ofProcess(endpoint, arguments.split(" "));
+    return runner.run(endpoint, arguments.split(" "));
   }
 
   private String send(String method, String target) {

@@ -85,7 +85,7 @@ class ShardWorkerIT {
   /** A ttl of one hour shows that the worker leaves, and its lease does not expire. */
   @InGroup(Group.CLIENT_FAULTS)
   @ParameterizedTest
-  @CsvSource({"LAUNCHER, 1h, 137", "PARENT, 1h, 76", "GUARD, 1h, 76", "JVM, 4s, 76"})
+  @CsvSource({"LAUNCHER, 1h, 137", "PARENT, 1h, 76", "GUARD, 1h, 76", "HOLDER, 4s, 76"})
   void deathOfOneProcessKillsAllCommands(Role role, String ttl, int status) throws Exception {
     try (Job first = awaitStarts(worker(STUBBORN, "--ttl=" + ttl), 2);
         Job second = successor()) {
@@ -97,7 +97,7 @@ class ShardWorkerIT {
 
   @InGroup(Group.CLIENT_FAULTS)
   @ParameterizedTest
-  @EnumSource(names = {"LAUNCHER", "JVM"})
+  @EnumSource(names = {"LAUNCHER", "HOLDER"})
   void pausedWorkerLosesItsCommandsAndJoinsAgain(Role role) throws Exception {
     try (Job first = awaitStarts(worker(STUBBORN, "--ttl=4s"), 2);
         Job second = successor()) {

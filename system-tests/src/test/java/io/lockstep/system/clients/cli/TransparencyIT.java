@@ -16,11 +16,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares what a probe inherits under flock(1) and under {@code lockstep}. */
+/** Compares what a probe inherits under flock(1) and under each program. */
 @ExtendWith(LockstepExtension.class)
+@ParameterizedClass
+@EnumSource(Runner.class)
 class TransparencyIT {
   /** Unlike a shell, Perl changes no variable and no signal mask at its start. */
   private static final String PROBE =
@@ -66,6 +71,7 @@ class TransparencyIT {
         $1 perl "$2" '' 'a  *' $'\\xff\\n' -- -h @x <(echo substituted)
       """;
 
+  @Parameter private Runner runner;
   @TempDir private Path folder;
   private String endpoint;
   private String probe;
@@ -90,7 +96,7 @@ class TransparencyIT {
   private String probeWithSignals(String wrapper) throws Exception {
     String names = String.join(" ", SIGNALS);
     try (Job job =
-        Job.shell(
+        runner.shell(
             folder,
             endpoint,
             "exec setsid bash -c \"$1\" script \"${@:2}\"",
@@ -122,12 +128,12 @@ class TransparencyIT {
   private String probeOnTerminal(String wrapper) throws Exception {
     String script =
         """
-        lockstep status > /dev/null # creates the class cache, which prints a notice on a terminal
+        lockstep lock --help > /dev/null # creates the class cache, which prints a notice on a terminal
         exec 3<> pipe; echo line >&3
         SHELL=/bin/sh script -qec "cd /; exec env -u OLDPWD $1 perl $2" /dev/null <&3 3<&-
         """;
     String command = wrapper.replace("flock flock", "flock " + folder.resolve("flock"));
-    try (Job job = Job.shell(folder, endpoint, script, command, probe)) {
+    try (Job job = runner.shell(folder, endpoint, script, command, probe)) {
       return job.ok().replace("\r", "").replaceFirst("(?m)^line\n", "");
     }
   }
@@ -135,24 +141,8 @@ class TransparencyIT {
   @Test
   void programWithAnEqualsSignAndWithoutAnInterpreterLineRuns() throws Exception {
     String script = "echo 'echo ran' > a=b; chmod +x a=b; lockstep lock same/name -- ./a=b <&-";
-    try (Job job = Job.shell(folder, endpoint, script)) {
+    try (Job job = runner.shell(folder, endpoint, script)) {
       assertEquals("ran\n", job.ok());
-    }
-  }
-
-  @Test
-  void otherCommandsStartWithTheCollectorOfAJob() throws Exception {
-    String script = "JAVA_TOOL_OPTIONS=-XX:+UseG1GC lockstep kv put same/collector a";
-    try (Job job = Job.shell(folder, endpoint, script)) {
-      job.assertStatus(0);
-    }
-  }
-
-  @Test
-  void jvmTakesOptionsFromItsOwnVariable() throws Exception {
-    String script = "LOCKSTEP_CLI_JAVA_OPTS='-Da=b -Xlog:gc' lockstep lock same/options -- true";
-    try (Job job = Job.shell(folder, endpoint, script)) {
-      assertTrue(job.ok().contains("Using Serial"), job.output());
     }
   }
 
@@ -169,7 +159,7 @@ class TransparencyIT {
           wait $!; echo $?
         done
         """;
-    try (Job job = Job.shell(folder, endpoint, script)) {
+    try (Job job = runner.shell(folder, endpoint, script)) {
       assertEquals("7\n7\n7\n", job.ok());
     }
   }
@@ -178,7 +168,7 @@ class TransparencyIT {
   @Test
   void signalsThatArriveTogetherAllReachTheCommand() throws Exception {
     String script = "SIGNALS='USR1 USR2' exec lockstep lock same/pair --ttl 1h -- perl $1 <<< line";
-    try (Job job = Job.shell(folder, endpoint, script, probe).awaitOutput("started")) {
+    try (Job job = runner.shell(folder, endpoint, script, probe).awaitOutput("started")) {
       for (String signal : List.of("STOP", "USR1", "USR2", "CONT")) {
         job.signal(signal);
       }
@@ -191,7 +181,7 @@ class TransparencyIT {
   void ctrlCEndsTheLoopOfACallingScript() throws Exception {
     String loop =
         "for i in 1 2; do lockstep lock same/loop -- sh -c 'echo started; cat pipe'; done";
-    try (Job job = Job.shell(folder, endpoint, "exec setsid bash -c \"$1\"", loop)) {
+    try (Job job = runner.shell(folder, endpoint, "exec setsid bash -c \"$1\"", loop)) {
       job.awaitOutput("started");
       new ProcessBuilder("bash", "-c", "kill -INT -- -" + job.client().pid()).start().waitFor();
       job.assertStatus(130);
@@ -203,17 +193,20 @@ class TransparencyIT {
   @Test
   void documentedUnitSignalsOnlyTheLauncher() throws Exception {
     String page = Files.readString(Job.HOME.resolve("docs/how-to/run-a-cron-job-once.md"));
-    assertTrue(page.matches("(?s).*\nExecStart=\\S*lockstep elect [^`]*\nKillMode=mixed\n.*"));
+    assertTrue(
+        page.matches("(?s).*\nExecStart=\\S*lockstep(-run)? elect [^`]*\nKillMode=mixed\n.*"));
   }
 
   @Test
   void signalsToTheOtherProcessesNeitherReachTheCommandNorEndTheGrant() throws Exception {
     String script = "SIGNALS='TERM USR1 WINCH' exec lockstep lock same/all -- perl $1 <<< line";
-    try (Job job = Job.shell(folder, endpoint, script, probe).awaitOutput("started")) {
+    try (Job job = runner.shell(folder, endpoint, script, probe).awaitOutput("started")) {
       for (String signal : List.of("TERM", "USR1")) {
-        job.signal(Role.PARENT, signal);
-        job.signal(Role.JVM, signal);
-        job.signal(Role.GUARD, signal);
+        for (Role role : runner.roles()) {
+          if (role != Role.LAUNCHER) {
+            job.signal(role, signal);
+          }
+        }
       }
       job.signal("WINCH");
       job.awaitOutput("signal WINCH;");

@@ -7,6 +7,7 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepFaults;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.clients.cli.Runner;
 import io.lockstep.system.clients.gonode.Go;
 import io.lockstep.system.clients.gonode.NodeJs;
 import io.lockstep.system.clients.python.Python;
@@ -63,6 +64,13 @@ class EndingsIT {
     Row.read(RECORDED, false).forEach(row -> expected.put(row.key(), row));
     if (!RECORDS) {
       Row.read(FILES.resolve("changed.txt"), true).forEach(row -> expected.put(row.key(), row));
+      // The static program must end as the shell's does.
+      for (Row row : List.copyOf(expected.values())) {
+        if (row.client().equals("shell")) {
+          Row same = new Row("static", row.form(), row.ending(), row.results());
+          expected.put(same.key(), same);
+        }
+      }
     }
     expected
         .keySet()
@@ -135,6 +143,7 @@ class EndingsIT {
         "asyncio", Python.command(python, script, "asyncio"),
         "go", List.of(folder + "/endings"),
         "node", node,
-        "shell", List.of("bash", FILES + "/endings.bash", home + "/bin/lockstep"));
+        "shell", List.of("bash", FILES + "/endings.bash", home + "/bin/lockstep"),
+        "static", List.of("bash", FILES + "/endings.bash", Runner.STATIC.path()));
   }
 }
