@@ -129,10 +129,7 @@ final class OverdueDependencies {
       case Command.LockRelease release -> grant(release.name(), release.grant());
       case Command.ReleaseAfter release -> grant(release.name(), release.grant());
       case Command.RenewWithTtl renew -> renewal(renew.renewal());
-      case Command.ForgetJob _,
-          Command.PauseJob _,
-          Command.FailStart _,
-          Command.ReopenPeriod _ -> {}
+      case Command.ForgetJob _, Command.PauseJob _, Command.FailStart _ -> {}
       case Command.BreakDeadlock broken -> ticket(broken.cycle().first().ticket());
       case Command.CancelWait cancel -> ticket(cancel.ticket());
       case Command.ConfirmWaiter answer -> {
@@ -158,6 +155,7 @@ final class OverdueDependencies {
           Command.AdvanceFence _,
           Command.ArriveLatch _,
           Command.RemoveLatch _,
+          Command.ReopenPeriod _,
           Command.ServerGone _,
           Command.AnnounceAddress _,
           Command.PublishKey _,

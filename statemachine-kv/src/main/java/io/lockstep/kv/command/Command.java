@@ -337,10 +337,10 @@ public sealed interface Command {
    * Limits#serverSilenceMillis} of cluster time, its acquire requests end, except those with {@code
    * keepWaiting}.
    */
-  record ServerAlive(Server server) implements Command {}
+  record ServerAlive(Server server) implements OfCluster {}
 
   /** Reports the end of a node's process. Its acquires without {@code keepWaiting} end. */
-  record ServerGone(Server server) implements Command {}
+  record ServerGone(Server server) implements OfCluster {}
 
   /**
    * Ends the wait of the first waiter of a cycle, if it has asked for that and the cycle is intact.
@@ -348,27 +348,30 @@ public sealed interface Command {
    */
   record BreakDeadlock(Cycle cycle) implements Command {}
 
+  /** Commands for the table of jobs. */
+  sealed interface OfJobs extends Command {}
+
   /** Removes a job and its runs. Its lock or its periods stay as they are. */
-  record ForgetJob(JobName name) implements Command {}
+  record ForgetJob(JobName name) implements OfJobs {}
 
   /**
    * Records a run of a job that could not begin. It takes no grant, so it keeps out no other host.
    *
    * @param period empty for a lock, and with a schedule
    */
-  record FailStart(JobName name, Bytes period) implements Command {}
+  record FailStart(JobName name, Bytes period) implements OfJobs {}
 
   /**
    * Silences the reports about a job.
    *
    * @param untilMillis a time of the wall clock; 0 ends the pause now
    */
-  record PauseJob(JobName name, long untilMillis) implements Command {
+  record PauseJob(JobName name, long untilMillis) implements OfJobs {
     public static final long NO_END = Request.WALL_MILLIS_MAX;
   }
 
   /** Announces the URL at which clients reach a member. */
-  record AnnounceAddress(NodeId member, String url) implements Command {}
+  record AnnounceAddress(NodeId member, String url) implements OfCluster {}
 
   /**
    * Publishes the public key for the grants that a member signs from now on. The private key never
@@ -376,14 +379,17 @@ public sealed interface Command {
    *
    * @param key an Ed25519 public key in the encoding of RFC 8032
    */
-  record PublishKey(NodeId member, Bytes key) implements Command {}
+  record PublishKey(NodeId member, Bytes key) implements OfCluster {}
 
   /**
    * Sets the zone in which the leader should be.
    *
    * @param zone a name from {@link Zones#parse}; empty for no preference
    */
-  record SetLeaderZone(String zone) implements Command, Audited {}
+  record SetLeaderZone(String zone) implements OfCluster, Audited {}
+
+  /** Commands of the nodes and of administrators for the cluster as a whole. */
+  sealed interface OfCluster extends Command {}
 
   /** Commands for sequences, fences and worker ids. */
   sealed interface OfIds extends Command {}
@@ -647,7 +653,7 @@ public sealed interface Command {
   record DeleteGroup(Bytes group) implements OfShards, OwnerDependent {}
 
   /** Removes the history up to {@code revision}, except the revisions that the limits keep. */
-  record Compact(long revision, long grantsRevision) implements Command, Audited {
+  record Compact(long revision, long grantsRevision) implements OfCluster, Audited {
     /** With a {@code grantsRevision} of 0, the revisions of grants stay as long as the others. */
     public Compact(long revision) {
       this(revision, 0);
@@ -659,14 +665,14 @@ public sealed interface Command {
    * unless the quota is nearly full. Refused if the revision does not exist yet, or is not above
    * that of an earlier such command.
    */
-  record EtcdCompact(long revision) implements Command, Audited {}
+  record EtcdCompact(long revision) implements OfCluster, Audited {}
 
   /**
    * Changes some of the limits. Changes nothing if the new limits would contradict each other. A
    * limit may be lowered below current usage: the existing state stays, and only additions are
    * refused.
    */
-  record SetLimits(SortedMap<Limit, Long> changes) implements Command, Audited {
+  record SetLimits(SortedMap<Limit, Long> changes) implements OfCluster, Audited {
     public SetLimits {
       changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
     }
@@ -687,23 +693,23 @@ public sealed interface Command {
    *
    * @param ifVersion the version that the client has read; 0 to skip the check
    */
-  record ChangeAccess(long ifVersion, AccessChange change) implements Command, Audited {}
+  record ChangeAccess(long ifVersion, AccessChange change) implements OfCluster, Audited {}
 
   /**
    * Raises the cluster's revision to {@code revision} and compacts all earlier revisions. Changes
    * nothing if the cluster has reached that revision.
    */
-  record RaiseRevision(long revision) implements Command, Audited {
+  record RaiseRevision(long revision) implements OfCluster, Audited {
     /** Leaves half of the revisions that JSON numbers represent exactly. Part of the format. */
     public static final long MAX = 1L << 52;
   }
 
   /** Replaces the quota of a prefix or a user. A quota without limits removes it. */
-  record SetQuota(Quota quota) implements Command, Audited {}
+  record SetQuota(Quota quota) implements OfCluster, Audited {}
 
   /** Sets the quota of a new cluster. A cluster that has a quota keeps it. */
-  record FirstQuota(long bytes) implements Command {}
+  record FirstQuota(long bytes) implements OfCluster {}
 
   /** Raises the {@link Level} whose rules apply to all later entries. Never lowers it. */
-  record RaiseLevel(int level) implements Command, Audited {}
+  record RaiseLevel(int level) implements OfCluster, Audited {}
 }

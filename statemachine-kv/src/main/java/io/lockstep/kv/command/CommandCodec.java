@@ -106,12 +106,7 @@ final class CommandCodec {
       case Proclaim proclaim -> LockCodec.write(out, proclaim);
       case Transfer transfer -> LockCodec.write(out, transfer);
       case ServerAlive alive -> FieldCodec.write(out.u8(10), alive.server());
-      case Command.ForgetJob(JobName job) ->
-          out.u8(LatchOnceCodec.FORGET_JOB).bytes(job.text()).bool(job.isLock());
-      case Command.FailStart(JobName job, Bytes period) ->
-          out.u8(LatchOnceCodec.FAIL_START).bytes(job.text()).bool(job.isLock()).bytes(period);
-      case Command.PauseJob(JobName job, long until) ->
-          out.u8(LatchOnceCodec.PAUSE_JOB).bytes(job.text()).bool(job.isLock()).varint(until);
+      case Command.OfJobs jobs -> LatchOnceCodec.write(out, jobs);
       case BreakDeadlock(Cycle cycle) -> cycle.write(out.u8(LockCodec.BREAK_DEADLOCK));
       case ServerGone gone -> FieldCodec.write(out.u8(LockCodec.SERVER_GONE), gone.server());
       case AnnounceAddress(NodeId member, String url) ->

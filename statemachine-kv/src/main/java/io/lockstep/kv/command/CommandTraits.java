@@ -104,7 +104,10 @@ public record CommandTraits(
   /** The table. The first matching row applies, so variants precede their command. */
   private static CommandTraits table(Command command) {
     return switch (command) {
+      case Command.OfBackups c -> ofBackups(c);
+      case Command.OfCluster c -> ofCluster(c);
       case Command.OfIds c -> ofIds(c);
+      case Command.OfJobs c -> ofJobs(c);
       case Command.OfLatchesAndPeriods c -> ofLatchesAndPeriods(c);
       case Command.OfShards c -> ofShards(c);
       case Command.OfTree c -> ofTree(c);
@@ -152,13 +155,22 @@ public record CommandTraits(
           row(3, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.BreakDeadlock _ ->
           row(16, SIXTH, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+    };
+  }
+
+  private static CommandTraits ofJobs(Command.OfJobs command) {
+    return switch (command) {
       case Command.ForgetJob _ ->
           row(17, SEVENTH, REMOVE, DELETES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.FailStart _ ->
           row(18, EIGHTH, WRITE, GROWS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.PauseJob _ ->
           row(18, EIGHTH, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case Command.OfBackups c -> ofBackups(c);
+    };
+  }
+
+  private static CommandTraits ofCluster(Command.OfCluster command) {
+    return switch (command) {
       case Command.ServerAlive _ ->
           row(1, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.ServerGone _ ->

@@ -35,6 +35,17 @@ final class LatchOnceCodec {
     }
   }
 
+  static void write(ByteWriter out, Command.OfJobs command) {
+    switch (command) {
+      case Command.ForgetJob(JobName job) ->
+          out.u8(FORGET_JOB).bytes(job.text()).bool(job.isLock());
+      case Command.FailStart(JobName job, Bytes period) ->
+          out.u8(FAIL_START).bytes(job.text()).bool(job.isLock()).bytes(period);
+      case Command.PauseJob(JobName job, long until) ->
+          out.u8(PAUSE_JOB).bytes(job.text()).bool(job.isLock()).varint(until);
+    }
+  }
+
   static OfLatchesAndPeriods read(int tag, ByteReader in) {
     return switch (tag) {
       case 80 -> readArrive(in);
