@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -76,9 +78,17 @@ class SameDueTimesTest {
       case 0 -> new Field("*", "*");
       case 1 -> new Field(first + "-" + last, first + ".." + last);
       case 2 -> new Field(first + "," + last, first + "," + last);
-      case 3 -> new Field("*/" + step, min + "/" + step);
+      case 3 -> new Field("*/" + step, steps(min, step));
       default -> new Field("" + first, "" + first);
     };
+  }
+
+  /** A list, because the days {@code 1/7} of systemd 252 leave out 1 January. */
+  private static String steps(int min, int step) {
+    int max = min == 0 ? 23 : 31;
+    return IntStream.iterate(min, value -> value <= max, value -> value + step)
+        .mapToObj(Integer::toString)
+        .collect(Collectors.joining(","));
   }
 
   private Case next() {
