@@ -33,7 +33,8 @@ class TypoTest {
             + " %3A",
         http.post("/v1/locks/backup:aquire", "{\"ttl\":\"15s\"}"));
     assertDetail(
-        "a POST here ends with a verb: :claim, :done", http.post("/v1/once/nightly", "{}"));
+        "a POST here ends with a verb: :claim, :done, :reopen",
+        http.post("/v1/once/nightly", "{}"));
   }
 
   @Test
