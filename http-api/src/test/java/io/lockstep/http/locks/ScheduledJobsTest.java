@@ -232,6 +232,71 @@ class ScheduledJobsTest {
   }
 
   @Test
+  void failureCountsWhateverItsPeriodAndOnlyTheDateOrdersPeriods() throws IOException {
+    at("2027-01-04T03:00Z");
+    succeed("'period':'2027-01-03'");
+    fail("'period':'2026-12-01'");
+    assertEquals("failing", job().get("state").asText());
+    succeed("'period':'2026-12-01'");
+    assertEquals("ok", job().get("state").asText());
+    fail("'period':'2027-01-04/us'");
+    fail("'period':'2026-12-02'");
+    succeed("'period':'2026-12-02'");
+    assertEquals("failing", job().get("state").asText());
+    succeed("'period':'2027-01-04/eu'");
+    assertEquals("ok", job().get("state").asText());
+  }
+
+  @Test
+  void firstRunMayRefuseStartsForAnHour() throws IOException {
+    at("2027-01-04T03:00Z");
+    acquire("a", "'ttl':'1h'", JOB);
+    for (String minute : List.of("10", "20", "59")) {
+      at("2027-01-04T03:" + minute + "Z");
+      post(423, "locks/a:acquire", "", JOB);
+    }
+    assertEquals(List.of(), problems());
+    assertEquals("overrunning", stateAt("2027-01-04T04:01Z"));
+  }
+
+  @Test
+  void twoSpellingsOfAScheduleAreNoConflict() throws IOException {
+    at("2027-01-04T03:00Z");
+    succeed("'cron':'0 3 * * *','zone':'UTC'");
+    for (int i = 0; i < 3; i++) {
+      claim(409, "'cron':'00 03 * * *','zone':'Etc/UTC'");
+      claim(409, "'cron':'0 3 * * *','zone':'UTC'");
+    }
+    assertEquals(List.of(), problems());
+  }
+
+  @Test
+  void startThatFailsWhileAnotherHostHoldsTheLockIsNoFailure() throws IOException {
+    JsonNode run = acquire("a", "", JOB);
+    post(200, "jobs/a:fail?kind=lock", "", JOB, FAILED);
+    release("a", run, "Lockstep-Result: success");
+    assertEquals("ok", job().get("state").asText());
+    post(200, "jobs/a:fail?kind=lock", "", JOB, FAILED);
+    assertEquals("failing", job().get("state").asText());
+  }
+
+  @Test
+  void fullTableDropsAFailingJobLastAndThenWarns() throws IOException {
+    post(200, "cluster/limits", "'quota_bytes':33554432");
+    release("a", acquire("a", "", JOB), FAILED);
+    for (int i = 0; i < 120; i++) {
+      release("file" + i / 2, acquire("file" + i / 2, "", JOB));
+    }
+    assertEquals("failing", job().get("state").asText());
+    assertEquals(0, node.coordinator.view().jobs().omittedMillis());
+    for (int i = 0; i < 60; i++) {
+      release("broken" + i, acquire("broken" + i, "", JOB), FAILED);
+    }
+    assertEquals(200, http.get("/v1/jobs/broken59").status());
+    assertTrue(node.coordinator.view().jobs().omittedMillis() > 0);
+  }
+
+  @Test
   void lockThatIsHeldByHandClearsNoFailureAlsoAfterAWait() throws IOException {
     JsonNode run = acquire("a", "", JOB);
     JsonNode queued = post(202, "locks/a:acquire", "'keep':true");
@@ -320,6 +385,7 @@ class ScheduledJobsTest {
           {"zone", "'cron':'@daily','zone':'Mars/Olympus'"},
           {"zone", "'period':'p','zone':'UTC'"},
           {"cron", schedule("0 3 * *")},
+          {"cron", schedule("CRON_TZ=UTC 0 3 * * *")},
           {"period", NIGHTLY + ",'period':'p'"},
           {"due", NIGHTLY + ",'due':'2027-01-01T04:00'"},
           {"due", NIGHTLY + ",'due':'+999999999-01-01T03:00'"},

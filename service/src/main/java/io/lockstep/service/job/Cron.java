@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The local times that a cron expression names. It knows no zone. Immutable. */
 final class Cron {
   private static final Pattern SPACES = Pattern.compile("[\\s\\h\\uFEFF]+");
+  private static final Pattern ZONE = Pattern.compile("tz=|[a-z]/[a-z]| utc$");
   private static final Map<String, String> MACROS =
       Map.of(
           "@yearly", "0 0 1 1 *",
@@ -41,6 +42,9 @@ final class Cron {
    */
   Cron(String text) {
     String lower = normalize(text).toLowerCase(Locale.ROOT);
+    if (ZONE.matcher(lower).find()) {
+      throw new InvalidScheduleException("has a zone: remove it, and give it as the zone");
+    }
     List<String> fields =
         new ArrayList<>(List.of(MACROS.getOrDefault(lower, lower).split(" ", -1)));
     boolean isOfSpring = fields.size() == 6;

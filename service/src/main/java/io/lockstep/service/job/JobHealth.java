@@ -19,6 +19,12 @@ public final class JobHealth {
   /** A run without a schedule or an interval may refuse one later start. */
   private static final int LATER_STARTS_OF_HANG = 2;
 
+  /** Without a good run to compare with, a run may last this long. */
+  private static final long FIRST_RUN_MILLIS = 3_600_000;
+
+  /** Two schedules that agree on this many due times are spellings of one. */
+  private static final int DUE_TIMES_COMPARED = 10;
+
   /** Local dates are at most this far ahead of UTC. */
   private static final long OFFSET_MILLIS_MAX = 14 * 3_600_000;
 
@@ -161,18 +167,17 @@ public final class JobHealth {
       isTooLong = run.durationMillis(now) > job.everyMillis();
     } else {
       isTooLong =
-          run.laterStarts() >= LATER_STARTS_OF_HANG
-              && run.durationMillis(now) > 2 * longestGoodMillis();
+          run.laterStarts() >= LATER_STARTS_OF_HANG && run.durationMillis(now) > usualMillisMax();
     }
     return isTooLong ? run : null;
   }
 
-  private long longestGoodMillis() {
+  private long usualMillisMax() {
     return job.runs().stream()
         .filter(job::isGood)
-        .mapToLong(run -> run.durationMillis(now))
+        .mapToLong(run -> 2 * run.durationMillis(now))
         .max()
-        .orElse(0);
+        .orElse(FIRST_RUN_MILLIS);
   }
 
   /** The other schedule, if hosts keep stating two. */
@@ -182,8 +187,21 @@ public final class JobHealth {
     }
     long since = calendar.sinceMillis();
     return now < Math.max(since + CONFLICT_MILLIS, times.next(times.next(since)))
+            && differ(times, Timetable.of(calendar.rival()), since)
         ? calendar.rival()
         : null;
+  }
+
+  private static boolean differ(Timetable one, @Nullable Timetable other, long since) {
+    long due = since - 1;
+    for (int i = 0; other != null && i < DUE_TIMES_COMPARED; i++) {
+      long next = one.next(due);
+      if (next != other.next(due)) {
+        return true;
+      }
+      due = next;
+    }
+    return other == null;
   }
 
   public List<LockProblem> problems() {

@@ -64,13 +64,17 @@ final class JobRuns {
         draft,
         failed.name(),
         job ->
-            job.runs().stream()
-                    .anyMatch(
-                        other ->
-                            (other.isRunning() || job.isGood(other)) && other.isForSameTimeAs(run))
+            job.runs().stream().anyMatch(other -> doesWorkOf(job, other, run))
                 ? job
                 : started(draft, job, run).ended(none, result, now(draft)));
     return new Result.Done();
+  }
+
+  /** The runs of a lock without a schedule have no time, so only a present one counts. */
+  private static boolean doesWorkOf(Job job, Run other, Run failed) {
+    return job.name().isLock() && failed.start().dueMillis() == 0
+        ? other.isRunning() && !other.isByHand()
+        : (other.isRunning() || job.isGood(other)) && other.isForSameTimeAs(failed);
   }
 
   /** Notes a request for a lock, and makes the lock a job if the request asks for that. */
@@ -105,8 +109,12 @@ final class JobRuns {
       draft.jobs = draft.jobs.with(job);
     } else if (draft.level >= Level.EIGHTH) {
       Job idle = draft.jobs.replaceable(quotaBytes, job.user(), job.isExpected());
-      draft.jobs =
-          idle == null ? draft.jobs.omittedAt(now(draft)) : draft.jobs.without(idle).with(job);
+      if (idle == null || idle.hasFailed()) {
+        draft.jobs = draft.jobs.omittedAt(now(draft));
+      }
+      if (idle != null) {
+        draft.jobs = draft.jobs.without(idle).with(job);
+      }
     }
   }
 

@@ -7,14 +7,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A job that a full table may drop. Those of a user sort in the order in which they go.
  *
- * @param isInformative whether it has run again, has failed or was paused. Such jobs go last
  * @param token that of its last run
  */
-public record IdleJob(String user, boolean isInformative, long token, JobName name)
+public record IdleJob(String user, Worth worth, long token, JobName name)
     implements Comparable<IdleJob> {
+  /** What the table loses with a job. The least goes first. */
+  public enum Worth {
+    ONE_GOOD_RUN,
+    /** The job has run again, or was paused. */
+    HISTORY,
+    FAILURE
+  }
+
   private static final Comparator<IdleJob> ORDER =
       Comparator.comparing(IdleJob::user)
-          .thenComparing(IdleJob::isInformative)
+          .thenComparing(IdleJob::worth)
           .thenComparingLong(IdleJob::token)
           .thenComparing(IdleJob::name);
 
@@ -24,10 +31,9 @@ public record IdleJob(String user, boolean isInformative, long token, JobName na
       return null;
     }
     Run last = job.runs().isEmpty() ? null : job.runs().getLast();
-    boolean isInformative =
-        job.runs().size() > 1 || job.pausedUntilMillis() > 0 || (last != null && !job.isGood(last));
-    return new IdleJob(
-        job.user(), isInformative, last == null ? Long.MAX_VALUE : last.token(), job.name());
+    boolean hasHistory = job.runs().size() > 1 || job.pausedUntilMillis() > 0;
+    Worth worth = job.hasFailed() ? Worth.FAILURE : hasHistory ? Worth.HISTORY : Worth.ONE_GOOD_RUN;
+    return new IdleJob(job.user(), worth, last == null ? Long.MAX_VALUE : last.token(), job.name());
   }
 
   @Override

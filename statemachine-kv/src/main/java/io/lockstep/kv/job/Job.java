@@ -170,8 +170,8 @@ public record Job(
   }
 
   /**
-   * The ended run that has begun last in the log, without those by hand and those that have caught
-   * up on an earlier time.
+   * The ended run that has begun last in the log, without those by hand. A run that catches up on
+   * an earlier time counts only if it is the first to fail.
    *
    * @param hasCome whether the time of a run has come. A run for a future time hides no later run
    */
@@ -180,11 +180,19 @@ public record Job(
     for (Run run : runs) {
       if (!run.isRunning()
           && !run.isByHand()
-          && (latest == null || !run.isForEarlierTimeThan(latest) || !hasCome.test(latest))) {
+          && (latest == null
+              || !run.isForEarlierTimeThan(latest)
+              || !hasCome.test(latest)
+              || (isGood(latest) && !isGood(run)))) {
         latest = run;
       }
     }
     return latest;
+  }
+
+  public boolean hasFailed() {
+    Run latest = latestEnded(_ -> true);
+    return latest != null && !isGood(latest);
   }
 
   /** A release without a result counts, because a client such as ShedLock may not give one. */

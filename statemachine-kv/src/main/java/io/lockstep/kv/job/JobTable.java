@@ -54,7 +54,9 @@ public record JobTable(
    */
   public @Nullable Job replaceable(long quotaBytes, String user, boolean hasPeriod) {
     IdleJob own =
-        idle.cursor(new IdleJob(user, false, 0, new JobName(Bytes.EMPTY, false))).nextKey();
+        idle.cursor(
+                new IdleJob(user, IdleJob.Worth.ONE_GOOD_RUN, 0, new JobName(Bytes.EMPTY, false)))
+            .nextKey();
     IdleJob any = isBelowShare(user, room(quotaBytes, hasPeriod)) ? idle.firstKey() : null;
     IdleJob found = own != null && own.user().equals(user) ? own : any;
     return found == null ? null : jobs.get(found.name());

@@ -30,7 +30,8 @@ public record Run(
   /** Hosts that start within this time start together. */
   private static final long TOGETHER_MILLIS = 30_000;
 
-  private static final String DATE = "0000-00";
+  private static final String DATE = "20##-##-##T##:##:##";
+  private static final int MONTH_CHARS = 7;
 
   public static Run started(
       LeaseId lease, long token, String owner, Bytes period, RunStart start, long now) {
@@ -50,21 +51,35 @@ public record Run(
     return Math.max(0, (isRunning() ? now : endMillis) - startMillis);
   }
 
-  /** Whether its period begins with a year and a month, so that periods sort by their texts. */
-  public boolean hasDatedPeriod() {
-    boolean dated = period.length() >= DATE.length();
-    for (int i = 0; dated && i < DATE.length(); i++) {
-      int c = period.at(i);
-      dated = DATE.charAt(i) == '-' ? c == '-' : c >= '0' && c <= '9';
+  /** The length of the month, day or time with which its period begins; 0 if there is none. */
+  private int dateLength() {
+    int length = 0;
+    while (length < Math.min(period.length(), DATE.length())) {
+      int c = period.at(length);
+      if (DATE.charAt(length) == '#' ? c < '0' || c > '9' : c != DATE.charAt(length)) {
+        break;
+      }
+      length++;
     }
-    return dated;
+    return length < MONTH_CHARS ? 0 : length;
+  }
+
+  /** Compares only the dates of two periods, because the rest of their texts has no order. */
+  private boolean hasEarlierDateThan(Run other) {
+    int length = Math.min(dateLength(), other.dateLength());
+    for (int i = 0; i < length; i++) {
+      if (period.at(i) != other.period.at(i)) {
+        return period.at(i) < other.period.at(i);
+      }
+    }
+    return false;
   }
 
   /** Whether both runs have a due time or a dated period, and this one has the earlier. */
   public boolean isForEarlierTimeThan(Run other) {
     return start.dueMillis() > 0 && other.start.dueMillis() > 0
         ? start.dueMillis() < other.start.dueMillis()
-        : hasDatedPeriod() && other.hasDatedPeriod() && period.compareTo(other.period) < 0;
+        : hasEarlierDateThan(other);
   }
 
   /** Whether both runs have the same due time, or the same period. */
