@@ -47,6 +47,12 @@ find_python() {
   fail "set PYTHON to a Python 3.10 or newer that has setuptools 70.1 or newer"
 }
 
+# Prefers the Go of .ci/install.
+find_go() {
+  PATH=/opt/lockstep-tests/go-1.26/bin:$PATH
+  require go
+}
+
 # Writes a tar.gz that depends only on the names and contents of the files.
 archive() { # archive FOLDER FILE
   tar -c -C "${1%/*}" --format=gnu --sort=name --mtime="@$SOURCE_DATE_EPOCH" \

@@ -14,6 +14,7 @@ The folder lib contains these libraries unchanged, and the folder native contain
 If a library offers several licenses, Lockstep uses it under the one whose text is named.
 Some jars contain further notices in META-INF. licenses/bundled-code.txt has notices for code that
 the libraries include from other projects. Maven Central has the source code of the libraries.
+The program lockstep-run includes the runtime and the standard library of Go: see licenses/go.txt.
 <#list dependencyMap as entry>
 <#assign library = entry.getKey() licenses = entry.getValue()>
 

@@ -48,6 +48,7 @@ jobs:
           docker exec node test -f /opt/lockstep/lockstep.aot
           docker exec node lockstep kv put color blue --timeout 2m
           docker exec node lockstep lock first -- true
+          docker exec node lockstep-run lock first -- true
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           docker push "$image"
 

@@ -37,6 +37,8 @@ jobs:
         run: micromamba create -q -y -p /opt/python --override-channels -c conda-forge python=3.10 'setuptools>=70.1'
       - name: Install Node
         run: micromamba create -q -y -p /opt/lockstep-tests/node-26 --override-channels -c conda-forge nodejs=26
+      - name: Install Go
+        run: micromamba create -q -y -p /opt/lockstep-tests/go-1.26 --override-channels -c conda-forge go-nocgo=1.26
       - name: Build, and sign if there is a key
         env:
           GPG_PRIVATE_KEY: ${{ secrets.GPG_PRIVATE_KEY }}

@@ -15,6 +15,9 @@ COPY native /opt/lockstep/native
 COPY licenses /opt/lockstep/licenses
 COPY LICENSE THIRD-PARTY.txt /opt/lockstep/
 
+# Other images and init containers copy lockstep-run from this path. An archive that Maven alone has built lacks the file.
+RUN file=/opt/lockstep/native/$(uname -m)/lockstep-run && if [ -e "$file" ]; then install "$file" /usr/local/bin; fi
+
 # The class cache makes nodes start faster. It is created here, because containers can have a read-only root file system.
 RUN ln -s /opt/lockstep/bin/lockstep /usr/local/bin/lockstep && lockstep prepare
 

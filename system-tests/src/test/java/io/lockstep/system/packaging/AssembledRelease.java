@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Gives a test the files of a release. The first test assembles {@code dist/} from the output of
  * the running build and unpacks the server, and all test classes share the result.
  */
-final class AssembledRelease implements BeforeEachCallback, AfterEachCallback {
+final class AssembledRelease implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback {
   private final List<TestNodeProcess> nodes = new ArrayList<>();
   private @Nullable Path folder;
   private @Nullable NewUser user;
@@ -36,10 +37,12 @@ final class AssembledRelease implements BeforeEachCallback, AfterEachCallback {
 
     SharedFolder() throws Exception {
       Tools.require("dpkg-deb", "dpkg");
+      Program.assumeInstalled(Path.of("/opt/lockstep-tests/go-1.26/bin/go"));
       path = Files.createTempDirectory("release");
       new NewUser(path)
           .set("TOP", TOP)
           .set("PYTHON", Python.interpreter())
+          .set("GOCACHE", Path.of(System.getProperty("user.home"), ".cache/go-build"))
           .run("JAVA_HOME='" + JDK + "' \"$TOP/packaging/assemble\" dist");
       String install =
           """
@@ -55,6 +58,12 @@ final class AssembledRelease implements BeforeEachCallback, AfterEachCallback {
     public void close() throws IOException {
       Folders.delete(path);
     }
+  }
+
+  /** JUnit calls this only for a static field. */
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    beforeEach(context);
   }
 
   @Override

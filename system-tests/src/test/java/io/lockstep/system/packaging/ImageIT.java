@@ -1,6 +1,5 @@
 package io.lockstep.system.packaging;
 
-import static io.lockstep.system.packaging.Checkout.TOP;
 import static io.lockstep.system.packaging.Checkout.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +62,7 @@ class ImageIT {
       """
           .formatted(ENTER);
 
+  @RegisterExtension static final AssembledRelease RELEASE = new AssembledRelease();
   @TempDir static Path home;
   private static NewUser root;
 
@@ -73,7 +74,7 @@ class ImageIT {
     Tools.require("ip", "iproute2");
     root = new NewUser(home).set("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
     root.set("JDK", System.getProperty("java.home")).set("RUN", RUN);
-    root.set("ARCHIVE", TOP.resolve("ops/target/lockstep-" + VERSION + ".tar.gz"));
+    root.set("ARCHIVE", RELEASE.dist().resolve("lockstep-" + VERSION + ".tar.gz"));
     String dockerfile = Checkout.read("examples/docker/Dockerfile").replace("\\\n", "");
     StringJoiner variables = new StringJoiner(" ");
     for (String line : dockerfile.lines().filter(each -> each.matches("\\w.*")).toList()) {
@@ -124,9 +125,13 @@ class ImageIT {
           sh -c "$CHECK"
         } >&2
         lockstep lock first --certs n1 --endpoints localhost:8400 -- echo locked
+        test ! -L /usr/local/bin/lockstep-run
+        cp /usr/local/bin/lockstep-run .
+        ./lockstep-run lock first --certs n1 --endpoints localhost:8400 --timeout 3m -- echo copied
         """;
     root.set("ID", id).set("STEP", script).set("CONTAINER", CONTAINER);
-    assertEquals("locked\n", root.run("exec unshare --mount --net bash -ec \"$CONTAINER\""));
+    assertEquals(
+        "locked\ncopied\n", root.run("exec unshare --mount --net bash -ec \"$CONTAINER\""));
   }
 
   @Test

@@ -106,7 +106,8 @@ class InstallIT {
           mkdir "$1"; cd "$1"
           dpkg-deb --raw-extract "$DIST/${NAME}_"*"_$1.deb" root
           tar -xzf "$DIST/$2"
-          sed -i '1s|.*bash.*|#!/bin/bash -p|' "$NAME-$VERSION"/bin/lockstep*
+          find "$NAME-$VERSION/bin" -name 'lockstep*' ! -name lockstep-run \\
+            -exec sed -i '1s|.*bash.*|#!/bin/bash -p|' {} +
           diff -r --no-dereference "$NAME-$VERSION" "root/opt/$NAME"
           [ -x "root$(readlink root/usr/bin/lockstep)" ]
           zcat "root/usr/share/doc/$NAME/changelog.gz" | cmp - "$NAME-$VERSION/CHANGELOG.md"
@@ -119,6 +120,41 @@ class InstallIT {
         check "$architecture" "$NAME-$VERSION-linux-$architecture.tar.gz"
         """;
     assertEquals("1\n0\n", user.set("NAME", name).run(script), "only the first asks for Java");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lockstep", "lockstep-cli"})
+  void packagesForAProcessorHaveLockstepRunAndTheLicenseOfGo(String name) throws Exception {
+    String script =
+        """
+        architecture=$(dpkg --print-architecture)
+        tar -xzf "$DIST/$NAME-$VERSION-linux-$architecture.tar.gz" --strip-components 1
+        dpkg-deb --extract "$DIST/${NAME}_"*"_$architecture.deb" root
+        for file in bin/lockstep-run "root$(readlink root/usr/bin/lockstep-run)"; do
+          cmp "$file" "$DIST/lockstep-run-$VERSION-linux-$architecture"
+          "$file" --version
+        done
+        for file in licenses/go.txt root/usr/share/doc/*/copyright "$DIST"/*-licenses.txt; do
+          grep -q 'The Go Authors' "$file"
+        done
+        """;
+    String version = ".* " + Pattern.quote(VERSION) + "( .*)?";
+    assertLinesMatch(
+        List.of(version, version), user.set("NAME", name).run(script).lines().toList());
+  }
+
+  @Test
+  void eachArchiveOfTheServerHasLockstepRunForTheImagesOfBothProcessors() throws Exception {
+    String script =
+        """
+        tar -xzf "$DIST/lockstep-$VERSION.tar.gz" --strip-components 1
+        for native in native "$SERVER/native"; do
+          cmp "$native/x86_64/lockstep-run" "$DIST/lockstep-run-$VERSION-linux-amd64"
+          cmp "$native/aarch64/lockstep-run" "$DIST/lockstep-run-$VERSION-linux-arm64"
+        done
+        find . -name lockstep-run | sort
+        """;
+    assertEquals("./native/aarch64/lockstep-run\n./native/x86_64/lockstep-run\n", user.run(script));
   }
 
   /** The package's script sees its own /opt, and cannot create users or folders. */
