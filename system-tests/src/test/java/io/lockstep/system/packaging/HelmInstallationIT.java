@@ -141,6 +141,19 @@ class HelmInstallationIT {
     assertTrue(names.contains("\"other.options.svc.corp.example\""), names);
   }
 
+  /** A pod that breaks the namespace's security standard gives a warning. */
+  @Test
+  void apiServerAcceptsTheExamplesOfLockstepRun() throws Exception {
+    useNamespace("run");
+    String script =
+        """
+        kubectl label namespace run pod-security.kubernetes.io/warn=restricted >&2
+        kubectl create --dry-run=server --validate=strict --warnings-as-errors -o name \\
+          -f examples/kubernetes/cron-job.yaml -f examples/kubernetes/leader.yaml
+        """;
+    assertEquals("cronjob.batch/report\ndeployment.apps/planner\n", run(script));
+  }
+
   @Test
   void userOfTheReleasedExampleKeepsPodsVolumesAndSecrets() throws Exception {
     useNamespace("example");
