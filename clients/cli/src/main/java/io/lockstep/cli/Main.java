@@ -25,6 +25,7 @@ public final class Main {
   public static void main(String[] arguments) {
     NetworkProperties.apply();
     skipUnusedPicocliFeatures();
+    excludeProcessorWaitFromTimeouts();
     System.exit(run(Invocation.ofProcess(), CallerBytes.arguments(arguments)));
   }
 
@@ -32,6 +33,14 @@ public final class Main {
   static void skipUnusedPicocliFeatures() {
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     System.setProperty("picocli.disable.closures", "true");
+  }
+
+  /**
+   * Cron starts its jobs in the same second. Their JVMs then wait for a processor, which says
+   * nothing about the cluster. The client's class {@code ProcessorWait} reads this property.
+   */
+  static void excludeProcessorWaitFromTimeouts() {
+    System.setProperty("lockstep.timeoutsExcludeProcessorWait", "true");
   }
 
   /** Runs one command and returns its exit status. */

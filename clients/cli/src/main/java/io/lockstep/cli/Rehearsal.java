@@ -34,6 +34,7 @@ public final class Rehearsal {
 
   public static void main(String[] arguments) throws IOException {
     Main.skipUnusedPicocliFeatures();
+    Main.excludeProcessorWaitFromTimeouts();
     System.exit(run(Invocation.ofProcess().err()));
   }
 

@@ -22,21 +22,29 @@ final class Attempt {
   private final Api api;
   private final long share;
   private final LongSupplier timeLeft;
+  private final Clock clock;
   private Route route;
   private boolean sent;
   private long sentAt;
+
+  /** Prepares an attempt whose limits are in real time. */
+  Attempt(Api api, Route route, long share, LongSupplier timeLeft) {
+    this(api, route, share, timeLeft, Deadline.REAL_TIME);
+  }
 
   /**
    * Prepares an attempt.
    *
    * @param share the time to get a connection, and again the time for the request, in nanoseconds
    * @param timeLeft the remaining time of the call, which limits both
+   * @param clock measures the share; see {@link Deadline}
    */
-  Attempt(Api api, Route route, long share, LongSupplier timeLeft) {
+  Attempt(Api api, Route route, long share, LongSupplier timeLeft, Clock clock) {
     this.api = api;
     this.route = route;
     this.share = Math.max(LIMIT_MIN, Math.min(share, LIMIT_MAX));
     this.timeLeft = timeLeft;
+    this.clock = clock;
   }
 
   /** Returns the route, with its address once that is known. */
@@ -105,7 +113,7 @@ final class Attempt {
       headers.put("Authorization", "Bearer " + credentials.token());
     }
     long withWait = Math.min(request.wait.toNanos() + limit, Math.max(limit, left));
-    connection.closeAt(System.nanoTime() + withWait + RESPONSE_MARGIN);
+    connection.closeAt(Deadline.after(withWait + RESPONSE_MARGIN, clock));
     sentAt = api.settings().clock().nanos();
     sent = true;
     try {
@@ -117,16 +125,14 @@ final class Attempt {
 
   private Connection connect(Credentials.Used credentials, Sockets.Purpose purpose)
       throws IOException, InterruptedException {
-    long limit = Math.min(share, timeLeft.getAsLong());
-    long readyBy = System.nanoTime() + limit;
+    Deadline readyBy = Deadline.after(Math.min(share, timeLeft.getAsLong()), clock);
     api.routes.lookUpOnce();
     Endpoint endpoint = route.endpoint();
-    endpoint.resolve(() -> Math.min(readyBy - System.nanoTime(), timeLeft.getAsLong()));
+    endpoint.resolve(() -> Math.min(readyBy.left(), timeLeft.getAsLong()));
     route = route.updated();
     // With more than three routes, the silent ones must leave time for the others.
     long connectLimit = Math.max(CONNECT_MIN, 3 * share / api.routes.count());
-    long now = System.nanoTime();
-    long connectBy = now + Math.min(connectLimit, readyBy - now);
+    Deadline connectBy = Deadline.after(Math.min(connectLimit, readyBy.left()), clock);
     return api.connections.take(
         route, api.credentials.context(endpoint, credentials), purpose, connectBy, readyBy);
   }

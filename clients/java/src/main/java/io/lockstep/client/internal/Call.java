@@ -51,6 +51,12 @@ final class Call {
   private final long outageEnd;
   private final long waitEnd;
 
+  /** Keeps an extended call within {@link #KEYED_MAX}. */
+  private final long extensionMax;
+
+  /** The thread of the pool also reads it. */
+  private volatile Clock processorWait = ProcessorWait.NONE;
+
   /**
    * When the call fails. It moves only while {@link #maybeApplied} is false, so that a retry comes
    * while the cluster still has the stored answer.
@@ -98,6 +104,9 @@ final class Call {
     this.timeoutEnd = clock.nanos() + total;
     this.outageEnd = clock.nanos() + request.outageMax.toNanos();
     this.end = nextEnd();
+    // The limit of a renewal comes from its lease, which expires in real time.
+    this.extensionMax =
+        request.purpose == Sockets.Purpose.RENEWAL ? 0 : Math.max(0, KEYED_MAX - total);
     this.headers = new LinkedHashMap<>(request.headers);
     if (api.mover.isMovable()) {
       headers.put("Lockstep-Movable", "true");
@@ -134,6 +143,7 @@ final class Call {
   }
 
   Response response() throws InterruptedException {
+    watchThread();
     if (request.retry != Retry.KEYED) {
       return run(this::readSuccess);
     }
@@ -176,8 +186,20 @@ final class Call {
   }
 
   ResponseStream stream() throws InterruptedException {
+    watchThread();
     patient = true;
     return run(this::beginStream);
+  }
+
+  private void watchThread() {
+    if (extensionMax > 0) {
+      processorWait = api.settings().resources().processorWait();
+    }
+  }
+
+  /** The time that counts neither against the timeout nor against the limits of an attempt. */
+  private long extension() {
+    return Math.min(processorWait.nanos(), extensionMax);
   }
 
   /** Prevents further attempts. Any thread may call this. */
@@ -311,7 +333,8 @@ final class Call {
   private <T> @Nullable T attempt(Credentials.Used used, Reader<T> reader)
       throws InterruptedException {
     assert mayRepeat() : "a request that may be applied is not repeated without a key";
-    Attempt attempt = new Attempt(api, route, share, this::timeLeft);
+    Attempt attempt =
+        new Attempt(api, route, share, this::timeLeft, () -> System.nanoTime() - extension());
     long began = System.nanoTime();
     int moves = api.mover.moves();
     lacksSocket = false;
@@ -408,7 +431,12 @@ final class Call {
   }
 
   private long timeLeft() {
-    return isStopped() ? 0 : end - clock.nanos();
+    if (isStopped()) {
+      return 0;
+    }
+    long extension = extension();
+    long now = clock.nanos();
+    return extension == 0 ? end - now : Math.max(end - now, timeoutEnd + extension - now);
   }
 
   private boolean isStopped() {

@@ -14,7 +14,7 @@ import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -34,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #close} by another thread, which is how the pool enforces the deadline.
  */
 final class Connection {
-  private static final long NO_DEADLINE = Long.MAX_VALUE;
-  private static final long EXPIRED = Long.MIN_VALUE;
+  /** Two states of {@link #deadline}. Only their identity matters. */
+  private static final Deadline NO_DEADLINE = Deadline.after(0, Deadline.REAL_TIME);
+
+  private static final Deadline EXPIRED = Deadline.after(0, Deadline.REAL_TIME);
 
   /** A request up to the size of the buffer leaves in one write. */
   private static final Http1Config HTTP =
@@ -58,7 +60,7 @@ final class Connection {
   private final Sockets sockets;
   private final Socket socket;
   private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(HTTP);
-  private final AtomicLong deadline = new AtomicLong(NO_DEADLINE);
+  private final AtomicReference<Deadline> deadline = new AtomicReference<>(NO_DEADLINE);
 
   Connection(Route route, @Nullable SSLContext tls, SocketChannel channel, Sockets sockets)
       throws IOException {
@@ -183,8 +185,8 @@ final class Connection {
     }
   }
 
-  /** Sets the {@link System#nanoTime} at which the pool closes the connection. */
-  void closeAt(long time) {
+  /** Sets the time at which the pool closes the connection. */
+  void closeAt(Deadline time) {
     deadline.updateAndGet(present -> present == EXPIRED ? EXPIRED : time);
   }
 
@@ -194,14 +196,15 @@ final class Connection {
 
   /** Closes the connection if its deadline has passed. Returns the time until the deadline. */
   long expireIfDue(long now) {
-    long time = deadline.get();
+    Deadline time = deadline.get();
     if (time == NO_DEADLINE || time == EXPIRED) {
       return Long.MAX_VALUE;
     }
-    if (time - now <= 0 && deadline.compareAndSet(time, EXPIRED)) {
+    long left = time.leftAtLeast(now);
+    if (left <= 0 && deadline.compareAndSet(time, EXPIRED)) {
       close();
     }
-    return time - now;
+    return left;
   }
 
   /** Closes the connection after a failed step. Returns or throws the real cause. */

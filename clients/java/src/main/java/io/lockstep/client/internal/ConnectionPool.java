@@ -53,11 +53,15 @@ final class ConnectionPool {
   /**
    * Returns an idle or a new connection. No request was sent if this fails.
    *
-   * @param connectBy the {@link System#nanoTime} by which TCP must be connected
+   * @param connectBy the time by which TCP must be connected
    * @param readyBy the time by which TLS must be set up
    */
   Connection take(
-      Route route, @Nullable SSLContext tls, Sockets.Purpose purpose, long connectBy, long readyBy)
+      Route route,
+      @Nullable SSLContext tls,
+      Sockets.Purpose purpose,
+      Deadline connectBy,
+      Deadline readyBy)
       throws IOException, InterruptedException {
     Connection reused = takeIdle(route, tls, mustLeaveReserved(purpose), readyBy);
     if (reused != null) {
@@ -119,7 +123,7 @@ final class ConnectionPool {
 
   @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // Threads race to remove a connection.
   private @Nullable Connection takeIdle(
-      Route route, @Nullable SSLContext tls, boolean leaveReserved, long deadline) {
+      Route route, @Nullable SSLContext tls, boolean leaveReserved, Deadline deadline) {
     boolean skip = leaveReserved;
     for (Connection connection : idle) {
       if (!connection.route.equals(route)) {
@@ -143,7 +147,7 @@ final class ConnectionPool {
   void giveBack(Connection connection) {
     connection.idleSince = System.nanoTime();
     connection.suspect = false;
-    connection.closeAt(connection.idleSince + IDLE_MAX);
+    connection.closeAt(Deadline.after(IDLE_MAX, Deadline.REAL_TIME));
     for (Connection other : idle) {
       if (other.route.equals(connection.route)) {
         if (other.suspect) {

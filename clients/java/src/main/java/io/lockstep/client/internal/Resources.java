@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.SocketChannel;
 
-/** The threads and sockets of the operating system. Tests replace them to make them run out. */
+/**
+ * The threads, sockets and processors of the operating system. Tests replace them to make them run
+ * out.
+ */
 public interface Resources {
   /** The resources of this process. */
   Resources SYSTEM = new Resources() {};
@@ -17,5 +20,12 @@ public interface Resources {
   /** Returns a socket that is not connected. */
   default SocketChannel openSocket(boolean unix) throws IOException {
     return unix ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open();
+  }
+
+  /** Returns the time by which a call that this thread begins now may exceed its timeout. */
+  default Clock processorWait() {
+    return Boolean.getBoolean(ProcessorWait.PROPERTY)
+        ? ProcessorWait.ofCurrentThread()
+        : ProcessorWait.NONE;
   }
 }

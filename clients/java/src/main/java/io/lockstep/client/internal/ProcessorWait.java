@@ -1,0 +1,69 @@
+package io.lockstep.client.internal;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A clock that starts at zero, and runs only while one thread is ready to run but has no processor.
+ * Linux counts that time in {@code schedstat}. Any thread may read the clock.
+ *
+ * <p>A new JVM needs up to a second of processor time for its first call. If many start at once,
+ * that takes longer than the timeout, although the cluster is healthy. So the command line adds
+ * this time to the timeouts of its calls.
+ */
+final class ProcessorWait implements Clock {
+  /** The command line sets this system property. In other programs a timeout is real time. */
+  static final String PROPERTY = "lockstep.timeoutsExcludeProcessorWait";
+
+  static final Clock NONE = () -> 0;
+
+  private final File file;
+  private final long start;
+  private final AtomicLong waited = new AtomicLong();
+
+  private ProcessorWait(File file) throws IOException {
+    this.file = file;
+    this.start = read();
+  }
+
+  /** Returns the clock of the calling thread. It stands still if the system has no such count. */
+  static Clock ofCurrentThread() {
+    try {
+      Path thread = Files.readSymbolicLink(Path.of("/proc/thread-self"));
+      return of(Path.of("/proc").resolve(thread).resolve("schedstat"));
+    } catch (IOException e) {
+      return NONE;
+    }
+  }
+
+  static Clock of(Path schedstat) throws IOException {
+    return new ProcessorWait(schedstat.toFile());
+  }
+
+  @Override
+  public long nanos() {
+    try {
+      long present = read() - start;
+      return waited.accumulateAndGet(present, Math::max);
+    } catch (IOException e) {
+      return waited.get(); // The process may have no free file descriptor.
+    }
+  }
+
+  /** The file has the nanoseconds on a processor, those in its queue, and the number of turns. */
+  private long read() throws IOException {
+    try (InputStream in = new FileInputStream(file)) {
+      String[] fields = new String(in.readNBytes(64), US_ASCII).split(" ", 3);
+      return Long.parseLong(fields.length == 3 ? fields[1] : "");
+    } catch (NumberFormatException e) {
+      throw new IOException(file + " has an unknown format", e);
+    }
+  }
+}
