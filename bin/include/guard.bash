@@ -85,15 +85,34 @@ count_forks() {
   while read -r name forks _ && [[ $name != processes ]]; do :; done < /proc/stat
 }
 
-# Sets `folders` to those in /proc that can belong to a command. The id of the calling subshell is the newest.
+# Sets `folders` to those in /proc that can belong to a command, and `has_new` if one can be of a new process.
+# The id of the calling subshell is the newest.
 list_candidates() {
   local pid last=$BASHPID
-  [[ $first_id ]] || { folders=(/proc/[0-9]*); return; }
+  [[ $first_id ]] || { folders=(/proc/[0-9]*) has_new=1; return; }
+  has_new=''
   ((last > first_id)) || last=$((last + pid_max))
   # shellcheck disable=SC2048 # An element of `processes_of` is a list of process ids.
   for pid in $$ ${leader_of[*]} ${processes_of[*]}; do folders[pid]=/proc/$pid; done
   for ((pid = first_id; pid < last; pid++)); do
-    [[ ! -e /proc/$((pid % pid_max)) ]] || folders[pid % pid_max]=/proc/$((pid % pid_max))
+    [[ ! -e /proc/$((pid % pid_max)) ]] || folders[pid % pid_max]=/proc/$((pid % pid_max)) has_new=1
+  done
+}
+
+# Succeeds if each known process still runs in the group of its leader, as at the last scan. Without a new
+# process, a scan would then change nothing. This check uses only builtins, and a scan needs three programs.
+all_in_their_groups() {
+  local n pid stat fields
+  has_commands && ! any_ending || return
+  for n in "${!leader_of[@]}"; do
+    [[ ${targets_of[n]} == " -${leader_of[n]}" ]] || return
+    for pid in ${processes_of[n]}; do
+      stat=''
+      read -r -d '' stat < "/proc/$pid/stat"
+      # shellcheck disable=SC2206 # The fields after the name are STATE PARENT GROUP and further numbers.
+      fields=(${stat##*) })
+      [[ ${fields[0]} == [RSD] && ${fields[2]} == "${leader_of[n]}" ]] || return
+    done
   done
 }
 
@@ -108,7 +127,8 @@ scan() {
   IFS=: read -r -t "$seconds" -a result < <(
     exec 4>&-
     list_candidates
-    { grep -aoHE "$id\.[0-9]+" "${folders[@]/%//environ}"; cat "${folders[@]/%//stat}"; } |
+    [[ ! $has_new ]] && all_in_their_groups && echo && exit
+    { grep -aoHE "$id\.[0-9]+" "${folders[@]/%//environ}"; exec cat "${folders[@]/%//stat}"; } |
       awk -v "commands=$commands" "$SELECT_PROCESSES"
   ) || { forks=$former_forks; return 1; }
   # Each id is read by two scans, because a process that is just starting can be invisible.
@@ -331,6 +351,17 @@ check_processes() {
   done
 }
 
+# Waits for a message, or until TIME. It reads the clock 20 times a second, because the timeout of `read` does
+# not count a suspension. A read that times out can lose input, so it only takes the empty line before a message.
+await_message() { # await_message TIME
+  while :; do
+    read -r -t 0.05 _
+    read -t 0 && return
+    read_clock
+    ((now < $1)) || return
+  done
+}
+
 read -r pid_max 2> /dev/null < /proc/sys/kernel/pid_max || pid_max=4194304
 coproc deputy { cover_scans; }
 skip_older_processes
@@ -352,8 +383,15 @@ until [[ $last_adopted ]] && ! has_commands; do
       continue
     fi
   fi
-  # A read that times out can lose input, so this one only takes the empty line before a message.
-  if [[ $closed ]]; then sleep 0.05; else read -r -t 0.05 _; fi
+  if [[ $closed ]]; then
+    sleep 0.05
+  elif ! has_commands; then
+    read -r _
+  elif any_ending; then
+    await_message 0
+  else # SIGKILL is never due before SIGTERM
+    await_message $((scan_at < term_at ? scan_at : term_at))
+  fi
 done
 [[ ! $deputy_PID ]] || { kill -KILL "$deputy_PID" && wait "$_"; }
 echo 'done'
