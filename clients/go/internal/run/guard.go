@@ -33,6 +33,7 @@ type guard struct {
 	status      *syscall.WaitStatus // of the holder; nil while it runs
 	check       *check
 	deadline    <-chan time.Time // is nil unless the command may have a process
+	isOverdue   bool
 	failure     string
 	interrupted atomic.Bool
 }
@@ -61,8 +62,7 @@ func guardHolder(self string, arguments []string, c *call, caller Signals) (err 
 		case <-g.check.due:
 			g.check.advance(g.link)
 		case <-g.deadline:
-			g.failure = fmt.Sprintf(notRenewed, c.subject())
-			g.killAll()
+			g.expire()
 		}
 	}
 	return g.finish()
@@ -98,7 +98,7 @@ func (g *guard) passOn(signals chan os.Signal) {
 func (g *guard) handle(m message) {
 	switch m.kind {
 	case deadlineMessage:
-		g.deadline = time.After(time.Duration(m.number) - guardMargin - now())
+		g.deadline, g.isOverdue = time.After(time.Duration(m.number)-guardMargin-quickTick-now()), false
 		go g.link.send(seenMessage, m.number) // A full socket must not block the deadline.
 	case startedMessage:
 		g.check.begin(m.number)
@@ -106,6 +106,16 @@ func (g *guard) handle(m message) {
 		g.deadline = nil
 		g.check.stop()
 	}
+}
+
+// expire first leaves a moment for the messages that have arrived while this process was stopped.
+func (g *guard) expire() {
+	if !g.isOverdue {
+		g.deadline, g.isOverdue = time.After(quickTick), true
+		return
+	}
+	g.failure = fmt.Sprintf(notRenewed, g.call.subject())
+	g.killAll()
 }
 
 // reap also continues a stopped holder, and reaps the orphans of a container.
@@ -148,6 +158,7 @@ func (g *guard) finish() error {
 	case g.status.Signaled():
 		return exit{lost, "the process that holds " + g.call.subject() + " was killed: check whether the command has run"}
 	case status == 128+int(syscall.SIGINT) && g.interrupted.Load():
+		flush(tick)
 		dieOf(syscall.SIGINT) // A calling shell ends its loop only if SIGINT ends this process.
 	}
 	return exit{status: g.status.ExitStatus()}

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -45,7 +46,7 @@ func hold(c *call, guard *link, caller Signals) (err error) {
 		return err
 	}
 	h.extras.Holding, h.extras.Due = outerGrants(), c.values["--due"]
-	client, err := connect(c, owner, &h.extras, durationMax)
+	client, err := h.connect(owner)
 	if err != nil {
 		return err
 	}
@@ -59,6 +60,27 @@ func hold(c *call, guard *link, caller Signals) (err error) {
 		return h.skip(h.refusal)
 	}
 	return h.skip(err)
+}
+
+// connect obeys the guard meanwhile, because a file of the settings can be a pipe without a writer.
+func (h *holder) connect(owner string) (*lockstep.Client, error) {
+	var client *lockstep.Client
+	ended := make(chan error)
+	go func() {
+		var err error
+		client, err = connect(h.call, owner, &h.extras, durationMax)
+		ended <- err
+	}()
+	for {
+		select {
+		case err := <-ended:
+			return client, err
+		case m, isOpen := <-h.guard.received:
+			if err := h.cancellation(m, isOpen); err != nil {
+				return nil, err
+			}
+		}
+	}
 }
 
 func (h *holder) acquireAndRun(client *lockstep.Client) error {
@@ -131,6 +153,8 @@ func (h *holder) skip(err error) error {
 		} else {
 			reason += ": try again later, or give a longer --wait"
 		}
+	} else if h.call.has("--cron") && (refusal.Code == "unknown-field" || strings.Contains(refusal.Message, "'period' is missing")) {
+		return usage("the node is too old for a schedule: upgrade the cluster (%s)", refusal.Code)
 	} else if refusal.Code != "period-done" {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 	"unicode"
 	"unsafe"
 
@@ -64,7 +65,32 @@ func write(level, label, message string) {
 	if syscall.Fstat(2, &stream) != nil || os.Getenv("JOURNAL_STREAM") != fmt.Sprintf("%d:%d", stream.Dev, stream.Ino) {
 		level = ""
 	}
-	fmt.Fprint(os.Stderr, level+"lockstep: "+label+printable(hideSecrets(message))+"\n")
+	emit(level + "lockstep: " + label + printable(hideSecrets(message)) + "\n")
+}
+
+// lastWrite is closed when all text has been written. Only the main goroutine uses it.
+var lastWrite chan struct{}
+
+// emit writes on another goroutine, because a full pipe must block no deadline and no signal.
+func emit(text string) {
+	previous, written := lastWrite, make(chan struct{})
+	lastWrite = written
+	go func() {
+		defer close(written)
+		if previous != nil {
+			<-previous
+		}
+		fmt.Fprint(os.Stderr, text)
+	}()
+}
+
+func flush(limit time.Duration) {
+	if lastWrite != nil {
+		select {
+		case <-lastWrite:
+		case <-time.After(limit):
+		}
+	}
 }
 
 func hideSecrets(text string) string {
@@ -100,8 +126,11 @@ func showProgress(message string) (erase func()) {
 		return func() {}
 	}
 	// Without automatic wrapping, a long message stays on the one line that can be erased.
-	fmt.Fprint(os.Stderr, "\r\033[K\033[?7llockstep: "+printable(message)+" ...\033[?7h")
-	return func() { fmt.Fprint(os.Stderr, "\r\033[K") }
+	emit("\r\033[K\033[?7llockstep: " + printable(message) + " ...\033[?7h")
+	return func() {
+		emit("\r\033[K")
+		flush(tick) // The command may write next.
+	}
 }
 
 var remedies = map[string]string{
@@ -150,7 +179,7 @@ func exitOf(err error) (e exit) {
 func causeOf(failure *lockstep.Error) string {
 	var problem struct{ Needs map[string]any }
 	_ = json.Unmarshal(failure.Problem, &problem) // Most failures lack the field.
-	message := strings.TrimSuffix(failure.Message, ".")
+	message := regexp.MustCompile(`^the function has run, .* has failed: |\.$`).ReplaceAllString(failure.Message, "")
 	switch needs := problem.Needs; {
 	case failure.Code == "forbidden" && needs != nil:
 		var names []string

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"time"
 )
 
 // holderWord is the first argument of the holder. The descriptor of its link and the caller's signals follow.
@@ -20,6 +21,7 @@ const holderWord = "--as-holder"
 // Main runs the guard or the holder, and returns the exit status.
 func Main(arguments []string, version string, caller Signals) int {
 	runtime.GOMAXPROCS(1)
+	defer flush(5 * time.Second)
 	self, arguments := arguments[0], arguments[1:]
 	descriptor := -1
 	if len(arguments) > 2 && arguments[0] == holderWord {

@@ -5,6 +5,7 @@ package run
 import (
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 	"unsafe"
 )
@@ -19,6 +20,9 @@ var interruptions = map[syscall.Signal]string{
 	syscall.SIGHUP: "SIGHUP", syscall.SIGINT: "SIGINT", syscall.SIGQUIT: "SIGQUIT", syscall.SIGTERM: "SIGTERM",
 }
 
+// crashes end the process as they would end any other. The runtime would exit with 2, which means a wrong argument.
+var crashes = []syscall.Signal{syscall.SIGILL, syscall.SIGTRAP, syscall.SIGBUS, syscall.SIGFPE, syscall.SIGSEGV, syscall.SIGSYS}
+
 func isPassedOn(s syscall.Signal) bool {
 	switch s {
 	case syscall.SIGABRT, syscall.SIGUSR1, syscall.SIGUSR2, syscall.SIGALRM, syscall.SIGTSTP, syscall.SIGWINCH, syscall.SIGPWR:
@@ -31,6 +35,8 @@ func isPassedOn(s syscall.Signal) bool {
 // the caller ignores. A child inherits that, and gets the default action for all others.
 func (caller Signals) catch() (passedOn, children chan os.Signal) {
 	passedOn, children = make(chan os.Signal, 256), make(chan os.Signal, 1)
+	fatal := make(chan os.Signal, 1)
+	go func() { dieOf((<-fatal).(syscall.Signal)) }()
 	for s := syscall.SIGHUP; s <= lastRealTime; s++ {
 		switch {
 		case s == syscall.SIGCHLD:
@@ -41,6 +47,8 @@ func (caller Signals) catch() (passedOn, children chan os.Signal) {
 			signal.Notify(make(chan os.Signal, 1), s) // A closed standard error must not end this process.
 		case isPassedOn(s):
 			signal.Notify(passedOn, s)
+		case slices.Contains(crashes, s):
+			signal.Notify(fatal, s)
 		}
 	}
 	return passedOn, children

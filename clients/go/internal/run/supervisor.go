@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -164,7 +165,7 @@ func (s *supervisor) passOn(signal syscall.Signal) {
 	}
 	switch {
 	case signal == syscall.SIGTSTP:
-		go note("cannot suspend while it holds %s: end it with Ctrl-C", s.call.subject())
+		note("cannot suspend while it holds %s: end it with Ctrl-C", s.call.subject())
 	case s.first == 0 && isInterruption:
 		s.terminate()
 	case s.first == 0:
@@ -181,8 +182,7 @@ func (s *supervisor) handleLeftovers() {
 		return
 	}
 	pids := strings.Trim(fmt.Sprint(s.processes.below(s.hasLeft)), "[]")
-	// A full pipe must not block the deadlines.
-	go note("the command has exited; keeping %s until its processes end: %s", s.call.subject(), pids)
+	note("the command has exited; keeping %s until its processes end: %s", s.call.subject(), pids)
 }
 
 func (s *supervisor) giveUp(cause, reason string) {
@@ -220,13 +220,18 @@ func (s *supervisor) signalAll(signal syscall.Signal) {
 	signalGroups(pids, signal)
 }
 
-// hasLeft reports whether an orphan is a daemon that has left the command, with a new session and without the id.
-func (s *supervisor) hasLeft(child int) bool {
-	if !s.processes.hasProc || s.sessions[sessionOf(child)] {
+// hasLeft reports whether an orphan is a daemon that has left the command. It
+// and all its descendants then have a new session, and lack the id.
+func (s *supervisor) hasLeft(pid int) bool {
+	if !s.processes.hasProc || s.sessions[sessionOf(pid)] {
 		return false
 	}
-	environment, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", child))
-	return (err == nil || os.IsPermission(err)) && !bytes.Contains(environment, []byte(s.runID))
+	environment, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid))
+	if bytes.Contains(environment, []byte(s.runID)) || errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
+		return false
+	}
+	children, _ := listedChildren(pid) // The process may have exited.
+	return !slices.ContainsFunc(children, func(child int) bool { return !s.hasLeft(child) })
 }
 
 func (s *supervisor) isEmpty() bool {

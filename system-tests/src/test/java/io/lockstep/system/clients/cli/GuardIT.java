@@ -238,6 +238,63 @@ class GuardIT {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void workerWithTheIdEndsAlthoughItsParentHasLeft(Runner runner) throws Exception {
+    String script =
+        """
+        env -u LOCKSTEP_RUN setsid --fork bash -c \
+          'LOCKSTEP_RUN=$0 sh -c "echo started; exec cat" <&8 & exec 9>&-; wait' "$LOCKSTEP_RUN"
+        """;
+    try (Job job = holder(runner, endpoint, "guard/worker", "1h", script)) {
+      job.awaitOutput("keeping the lock").signal("KILL");
+      assertNextHolderFindsNoProcess("guard/worker", job);
+    }
+  }
+
+  /** The warning of the first check and the notice of the wait cannot be written. */
+  @InGroup(Group.CLIENT_FAULTS)
+  @Test
+  void fullPipeForMessagesBlocksNeitherTheStartNorTheGuard() throws Exception {
+    String script =
+        """
+        mkfifo full; exec 7<> full
+        dd if=/dev/zero of=full bs=1 oflag=nonblock 2> /dev/null
+        exec lockstep elect guard/full --check 'echo checked >> output; false' \
+          --check-interval 1ms --check-failures 1000000 \
+          -- bash -c "exec 8< pipe 9> running; flock 9; $1" 2>&7 >> output
+        """;
+    try (Job leader =
+            Runner.STATIC
+                .job(folder, endpoint, "echo started; sleep 3", "elect", "guard/full")
+                .awaitOutput("started");
+        Job job = Runner.STATIC.shell(folder, endpoint, script, STUBBORN)) {
+      leader.assertStatus(0);
+      job.awaitOutput("started").awaitOutput("checked\nchecked").signal(Role.HOLDER, "KILL");
+      job.assertStatus(76);
+      assertFalse(job.hasProcesses());
+    }
+  }
+
+  @InGroup(Group.CLIENT_FAULTS)
+  @ParameterizedTest
+  @EnumSource
+  void launcherThatContinuesAfterItsDeadlineSparesADaemonThatHasLeft(Runner runner)
+      throws Exception {
+    String script =
+        "echo started; until [ -e go ]; do sleep 0.05; done;"
+            + " env -u LOCKSTEP_RUN setsid --fork cat <&8";
+    try (Job job = holder(runner, endpoint, "guard/spared", "8s", script)) {
+      job.signal("STOP");
+      Files.createFile(job.file("go"));
+      // The next holder outlasts the deadline.
+      runner.run(endpoint, "lock guard/spared --wait=2m -- sleep 8".split(" ")).ok();
+      job.signal("CONT");
+      job.assertStatus(0);
+      assertTrue(job.hasProcesses());
+    }
+  }
+
   /** Acts like a limit of processes, which would not apply to root. */
   private Job failForks(ProcessHandle process) throws Exception {
     String script =

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -161,6 +162,26 @@ class SameCommandLineIT {
     String[] words = "once same/period --every=36499.5d -- echo ran".split(" ");
     assertEquals("ran\n", Runner.STATIC.run(endpoint, words).ok());
     assertEquals("", Runner.SHELL.run(endpoint, words).ok());
+  }
+
+  @Test
+  void signalEndsTheWaitForATokenPipe() throws Exception {
+    String script = "exec lockstep lock same/pipe --auth-token-file pipe -- true";
+    try (Job job = Runner.STATIC.shell(folder, endpoint, script)) {
+      Job.until("the holder", () -> job.process(Job.Role.HOLDER).isPresent());
+      job.signal("TERM");
+      job.assertStatus(143);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void signalOfACrashIsNoWrongArgument(Runner runner) throws Exception {
+    try (Job job =
+        runner.job(folder, endpoint, "echo started; cat <&8", "lock", "same/" + runner)) {
+      job.awaitOutput("started").signal("SYS");
+      job.assertStatus(159);
+    }
   }
 
   private static void assertSame(CliRun expected, CliRun found) {

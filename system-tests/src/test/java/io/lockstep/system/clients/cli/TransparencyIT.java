@@ -128,7 +128,7 @@ class TransparencyIT {
   private String probeOnTerminal(String wrapper) throws Exception {
     String script =
         """
-        lockstep lock --help > /dev/null # creates the class cache, which prints a notice on a terminal
+        lockstep lock --help > /dev/null # creates the class cache, with a notice on a terminal
         exec 3<> pipe; echo line >&3
         SHELL=/bin/sh script -qec "cd /; exec env -u OLDPWD $1 perl $2" /dev/null <&3 3<&-
         """;
