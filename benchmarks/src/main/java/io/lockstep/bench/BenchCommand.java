@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
       FleetCommand.class,
       GrpcCommand.class,
       LibrariesCommand.class,
+      JobsCommand.class,
       ExpiryCommand.class,
       IdsCommand.class,
       JoinCommand.class,

@@ -61,6 +61,10 @@ final class ClusterOptions {
       description = "the program for the Python rows (default: a python3 that has kazoo)")
   private @Nullable String python;
 
+  Path home() {
+    return home;
+  }
+
   int warmup() {
     return warmupOr(Effort.FULL.warmup());
   }

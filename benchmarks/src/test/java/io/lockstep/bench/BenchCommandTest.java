@@ -32,6 +32,7 @@ class BenchCommandTest {
             "fleet",
             "grpc",
             "libraries",
+            "jobs",
             "expiry",
             "ids",
             "join",
