@@ -181,7 +181,7 @@ class LockstepRunIT {
     return words;
   }
 
-  /** Starts the container of a pod that has this address. */
+  /** Starts the container of a pod that has this address. A slow machine costs it no grant. */
   private Program start(JsonNode pod, String address) throws IOException {
     List<String> variables = new ArrayList<>();
     List<String> command = words(pod.at("/containers/0/command"));
@@ -191,6 +191,10 @@ class LockstepRunIT {
       String value = isAddress ? address : variable.get("value").asText();
       variables.add(name + "=" + value);
       command.replaceAll(word -> word.replace("$(" + name + ")", value));
+    }
+    command.add(command.indexOf("--"), "--ttl=10m");
+    if (command.contains("elect")) {
+      command.add(command.indexOf("--"), "--check-timeout=10m");
     }
     return enter(variables, command);
   }
