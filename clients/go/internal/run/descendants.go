@@ -4,6 +4,8 @@ package run
 
 import (
 	"fmt"
+	"io"
+	"math"
 	"os"
 	"runtime"
 	"slices"
@@ -19,7 +21,8 @@ const pidsMax, nearPids, partPids = 1 << 22, 1 << 15, 1 << 18
 
 // descendants finds the processes below this one. Only one goroutine may use it.
 type descendants struct {
-	hasProc  bool // The files in /proc list children, and belong to this namespace.
+	hasProc  bool     // The files in /proc list children, and belong to this namespace.
+	orphans  *os.File // the list of the first thread, which adopts them; it is open in case no descriptor is free
 	nextPart int
 }
 
@@ -31,7 +34,8 @@ func adoptOrphans() (*descendants, error) {
 	}
 	reserveThreads()
 	self, _ := os.Readlink("/proc/self")
-	return &descendants{hasProc: self == strconv.Itoa(os.Getpid()) && exists("/proc/self/task/"+self+"/children")}, nil
+	orphans, err := os.Open("/proc/self/task/" + self + "/children")
+	return &descendants{hasProc: err == nil && self == strconv.Itoa(os.Getpid()), orphans: orphans}, nil
 }
 
 // reserveThreads leaves idle threads behind. The runtime dies if it needs one more at a limit of processes.
@@ -79,7 +83,8 @@ func (d *descendants) children() (found []int) {
 		if found, err := listedChildren(self); err == nil {
 			return found
 		}
-		d.hasProc = false // No descriptor may be free.
+		list, _ := io.ReadAll(io.NewSectionReader(d.orphans, 0, math.MaxInt32)) // The caller searches again.
+		return pidsIn(list)
 	}
 	part := d.nextPart
 	d.nextPart = (part + partPids) % pidsMax
@@ -109,12 +114,17 @@ func listedChildren(parent int) (children []int, err error) {
 	threads, err := os.ReadDir(folder)
 	for _, thread := range threads {
 		list, _ := os.ReadFile(folder + thread.Name() + "/children") // The thread may have exited.
-		for word := range strings.FieldsSeq(string(list)) {
-			pid, _ := strconv.Atoi(word)
-			children = append(children, pid)
-		}
+		children = append(children, pidsIn(list)...)
 	}
 	return children, err
+}
+
+func pidsIn(list []byte) (pids []int) {
+	for word := range strings.FieldsSeq(string(list)) {
+		pid, _ := strconv.Atoi(word)
+		pids = append(pids, pid)
+	}
+	return pids
 }
 
 // signalGroups sends one signal to each process group of these processes, which includes

@@ -138,7 +138,11 @@ func (g *guard) killAll() {
 	g.check.stop()
 	isForeign := func(child int) bool { return slices.Contains(g.inherited, child) || sessionOf(child) == sessionOf(0) }
 	for empty, pause := 0, time.Millisecond; empty < g.processes.searchesForAll() && g.reap(); empty++ {
-		if pids := g.processes.below(isForeign); len(pids) > 0 {
+		pids := g.processes.below(isForeign)
+		if g.holder != 0 { // Without a free descriptor, the search finds only orphans.
+			pids = append(pids, g.holder)
+		}
+		if len(pids) > 0 {
 			signalGroups(pids, syscall.SIGKILL)
 			time.Sleep(pause)
 			empty, pause = -1, min(pause+pause/4, time.Second)
