@@ -57,6 +57,9 @@ final class Call {
   /** The thread of the pool also reads it. */
   private volatile Clock processorWait = ProcessorWait.NONE;
 
+  /** See {@link Resources#slowNodeAllowance}. It is 0 until a node has been too slow. */
+  private volatile long allowance;
+
   /**
    * When the call fails. It moves only while {@link #maybeApplied} is false, so that a retry comes
    * while the cluster still has the stored answer.
@@ -197,9 +200,15 @@ final class Call {
     }
   }
 
+  private void allowForSlowNode() {
+    if (allowance == 0 && extensionMax > 0) {
+      allowance = api.settings().resources().slowNodeAllowance();
+    }
+  }
+
   /** The time that counts neither against the timeout nor against the limits of an attempt. */
   private long extension() {
-    return Math.min(processorWait.nanos(), extensionMax);
+    return Math.min(processorWait.nanos() + allowance, extensionMax);
   }
 
   /** Prevents further attempts. Any thread may call this. */
@@ -321,6 +330,9 @@ final class Call {
           throw refusal(problem);
         }
         failures.add(route, problem);
+        if (problem.status() == 504) {
+          allowForSlowNode();
+        }
         if (!problem.code().equals(Failures.RATE_LIMITED) || !mayRepeat()) {
           return null;
         }
@@ -363,6 +375,9 @@ final class Call {
       maybeApplied |= attempt.wasSent();
       lacksSocket = e instanceof Sockets.Exhausted;
       failures.add(attempt.route(), e);
+      if (e instanceof SocketTimeoutException) {
+        allowForSlowNode();
+      }
       if (e instanceof SocketTimeoutException
           || (attempt.wasSent()
               && !(e instanceof ForeignResponse || e instanceof ClusterGuard.Replaced))) {

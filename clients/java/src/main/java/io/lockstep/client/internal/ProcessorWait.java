@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -23,6 +24,9 @@ final class ProcessorWait implements Clock {
   static final String PROPERTY = "lockstep.timeoutsExcludeProcessorWait";
 
   static final Clock NONE = () -> 0;
+
+  private static final long FIRST_CALL = System.nanoTime();
+  private static final long START_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final File file;
   private final long start;
@@ -41,6 +45,18 @@ final class ProcessorWait implements Clock {
     } catch (IOException e) {
       return NONE;
     }
+  }
+
+  /**
+   * Estimates how long the JVMs that have started with this one still occupy the processors. A node
+   * on the same host is starved until then. A JVM has done about half of its work at its first
+   * call, so twice the wait of the calling thread leaves a margin. An older process gets 0.
+   */
+  static long ofOtherStarts() {
+    return System.nanoTime() - FIRST_CALL < START_NANOS
+            && ofCurrentThread() instanceof ProcessorWait clock
+        ? 2 * clock.start
+        : 0;
   }
 
   static Clock of(Path schedstat) throws IOException {

@@ -28,4 +28,9 @@ public interface Resources {
         ? ProcessorWait.ofCurrentThread()
         : ProcessorWait.NONE;
   }
+
+  /** Returns the nanoseconds by which a call grows once a node has not responded in time. */
+  default long slowNodeAllowance() {
+    return Boolean.getBoolean(ProcessorWait.PROPERTY) ? ProcessorWait.ofOtherStarts() : 0;
+  }
 }

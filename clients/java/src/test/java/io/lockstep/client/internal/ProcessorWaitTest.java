@@ -46,6 +46,11 @@ class ProcessorWaitTest {
         public Clock processorWait() {
           return processorWait;
         }
+
+        @Override
+        public long slowNodeAllowance() {
+          return SECONDS.toNanos(20);
+        }
       };
 
   private final Api api =
@@ -126,8 +131,30 @@ class ProcessorWaitTest {
   }
 
   @Test
+  void nodeThatIsTooSlowGetsTheAllowance() {
+    node.script =
+        _ -> {
+          pass(10, 0);
+          return Reply.problem(504, "outcome-unknown", "unknown");
+        };
+
+    assertThrows(LockstepException.class, () -> api.call(write()));
+    assertEquals(SECONDS.toNanos(50), now.get());
+  }
+
+  @Test
+  void nodeThatRefusesConnectionsGetsNoAllowance() {
+    node.close();
+    beforeConnection = () -> pass(10, 0);
+
+    assertThrows(LockstepException.class, () -> api.call(write()));
+    assertEquals(TIMEOUT.toNanos(), now.get());
+  }
+
+  @Test
   void timeoutsOfOtherProgramsAreRealTime() {
     assertSame(ProcessorWait.NONE, Resources.SYSTEM.processorWait());
+    assertEquals(0, Resources.SYSTEM.slowNodeAllowance());
   }
 
   @Test

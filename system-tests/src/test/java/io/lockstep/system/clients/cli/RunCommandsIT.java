@@ -151,8 +151,8 @@ class RunCommandsIT {
 
   @Test
   void nestedCommandNamesItsOuterGrantSoThatADeadlockIsFound() throws Exception {
-    String inner = "'%s' lock run/cycle --wait=1h --fail-on-deadlock -- true";
-    try (Job job = job(inner.formatted(runner.path()), "lock run/cycle")) {
+    String inner = "'" + runner.path() + "' lock run/cycle --wait=1h --fail-on-deadlock -- true";
+    try (Job job = job(inner, "lock run/cycle")) {
       job.assertStatus(75);
       assertTrue(job.output().endsWith("(deadlock)\n"), job.output());
     }
