@@ -234,6 +234,16 @@ final class Commands {
     return new Entry(name, null, summary);
   }
 
+  /** Whether the command with this name runs a program under a grant. */
+  static boolean runsProgram(String name) {
+    for (Entry entry : TABLE) {
+      if (entry.name().equals(name) && entry.type() != null) {
+        return entry.type().getPackageName().equals(LockCommand.class.getPackageName());
+      }
+    }
+    return false;
+  }
+
   /** The entries directly below the one with this name. The empty name gives the top level. */
   static List<Entry> below(String name) {
     String prefix = name.isEmpty() ? "" : name + " ";

@@ -25,7 +25,7 @@ public final class Main {
   public static void main(String[] arguments) {
     NetworkProperties.apply();
     skipUnusedPicocliFeatures();
-    excludeProcessorWaitFromTimeouts();
+    excludeProcessorWaitFromTimeouts(arguments);
     System.exit(run(Invocation.ofProcess(), CallerBytes.arguments(arguments)));
   }
 
@@ -37,10 +37,13 @@ public final class Main {
 
   /**
    * Cron starts its jobs in the same second. Their JVMs then wait for a processor, which says
-   * nothing about the cluster. The client's class {@code ProcessorWait} reads this property.
+   * nothing about the cluster. The client's class {@code ProcessorWait} reads this property. The
+   * other commands serve as probes too, so their timeout is real time.
    */
-  static void excludeProcessorWaitFromTimeouts() {
-    System.setProperty("lockstep.timeoutsExcludeProcessorWait", "true");
+  static void excludeProcessorWaitFromTimeouts(String... arguments) {
+    if (arguments.length > 0 && Commands.runsProgram(arguments[0])) {
+      System.setProperty("lockstep.timeoutsExcludeProcessorWait", "true");
+    }
   }
 
   /** Runs one command and returns its exit status. */

@@ -34,7 +34,7 @@ public final class Rehearsal {
 
   public static void main(String[] arguments) throws IOException {
     Main.skipUnusedPicocliFeatures();
-    Main.excludeProcessorWaitFromTimeouts();
+    Main.excludeProcessorWaitFromTimeouts("lock");
     System.exit(run(Invocation.ofProcess().err()));
   }
 

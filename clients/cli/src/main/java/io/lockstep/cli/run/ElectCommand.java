@@ -91,8 +91,13 @@ public final class ElectCommand extends RunCommand<Grant> {
   }
 
   @Override
-  Grant acquire() throws InterruptedException {
+  Duration waitMax() {
+    return wait;
+  }
+
+  @Override
+  Grant acquire(Duration time) throws InterruptedException {
     Election election = lockstep().election(name).value(value).ttl(ttl);
-    return outerGrants().addTo(election, Election::whileHolding).campaign(wait);
+    return outerGrants().addTo(election, Election::whileHolding).campaign(time);
   }
 }

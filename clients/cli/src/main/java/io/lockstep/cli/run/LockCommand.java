@@ -69,7 +69,12 @@ public final class LockCommand extends RunCommand<Grant> {
   }
 
   @Override
-  Grant acquire() throws InterruptedException {
+  Duration waitMax() {
+    return wait;
+  }
+
+  @Override
+  Grant acquire(Duration time) throws InterruptedException {
     Schedule schedule = scheduleOptions.schedule();
     LockBuilder lock = lockstep().lock(name).ttl(ttl);
     lock = shared ? lock.shared() : lock;
@@ -77,7 +82,7 @@ public final class LockCommand extends RunCommand<Grant> {
     lock = schedule != null ? lock.job(schedule) : lock;
     lock = maxHold.addTo(lock, LockBuilder::maxHold);
     lock = outerGrants().addTo(lock, LockBuilder::whileHolding);
-    return (failOnDeadlock ? lock.failOnDeadlock() : lock).acquire(wait);
+    return (failOnDeadlock ? lock.failOnDeadlock() : lock).acquire(time);
   }
 
   @Override

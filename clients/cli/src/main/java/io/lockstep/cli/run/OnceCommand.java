@@ -79,7 +79,12 @@ public final class OnceCommand extends RunCommand<Claim> {
   }
 
   @Override
-  Claim acquire() {
+  Duration waitMax() {
+    return Duration.ZERO;
+  }
+
+  @Override
+  Claim acquire(Duration time) {
     return maxHold.addTo(once().ttl(ttl), Once::maxHold).claim();
   }
 

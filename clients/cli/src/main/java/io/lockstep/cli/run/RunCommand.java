@@ -40,7 +40,10 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
   /** Names the grant in messages: {@code the lock 'backup'}. */
   abstract String subject();
 
-  abstract G acquire() throws InterruptedException;
+  /** How long the command waits for other holders. */
+  abstract Duration waitMax();
+
+  abstract G acquire(Duration wait) throws InterruptedException;
 
   /** The job of the command; null unless {@code lockstep jobs} lists the run. */
   @Nullable StatedJob job() {
@@ -80,7 +83,7 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
       throws IOException, InterruptedException {
     G grant;
     try {
-      grant = waiter.acquire(this::acquire);
+      grant = waiter.acquire(() -> FreshGrant.acquire(this::acquire, waitMax()));
     } catch (InterruptedException | LockstepException e) {
       Integer status = waiter.cancellation();
       if (status != null) {

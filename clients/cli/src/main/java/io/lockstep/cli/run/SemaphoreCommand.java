@@ -44,11 +44,16 @@ public final class SemaphoreCommand extends RunCommand<Grant> {
   }
 
   @Override
-  Grant acquire() throws InterruptedException {
+  Duration waitMax() {
+    return wait;
+  }
+
+  @Override
+  Grant acquire(Duration time) throws InterruptedException {
     SemaphoreBuilder semaphore = lockstep().semaphore(name, limit).permits(permits).ttl(ttl);
     semaphore = maxHold.addTo(semaphore, SemaphoreBuilder::maxHold);
     semaphore = outerGrants().addTo(semaphore, SemaphoreBuilder::whileHolding);
-    return (failOnDeadlock ? semaphore.failOnDeadlock() : semaphore).acquire(wait);
+    return (failOnDeadlock ? semaphore.failOnDeadlock() : semaphore).acquire(time);
   }
 
   @Override

@@ -52,13 +52,7 @@ final class Call {
   private final long waitEnd;
 
   /** Keeps an extended call within {@link #KEYED_MAX}. */
-  private final long extensionMax;
-
-  /** The thread of the pool also reads it. */
-  private volatile Clock processorWait = ProcessorWait.NONE;
-
-  /** See {@link Resources#slowNodeAllowance}. It is 0 until a node has been too slow. */
-  private volatile long allowance;
+  private final TimeoutExtension extension;
 
   /**
    * When the call fails. It moves only while {@link #maybeApplied} is false, so that a retry comes
@@ -108,8 +102,8 @@ final class Call {
     this.outageEnd = clock.nanos() + request.outageMax.toNanos();
     this.end = nextEnd();
     // The limit of a renewal comes from its lease, which expires in real time.
-    this.extensionMax =
-        request.purpose == Sockets.Purpose.RENEWAL ? 0 : Math.max(0, KEYED_MAX - total);
+    long extensionMax = request.purpose == Sockets.Purpose.RENEWAL ? 0 : KEYED_MAX - total;
+    this.extension = new TimeoutExtension(settings.resources(), extensionMax);
     this.headers = new LinkedHashMap<>(request.headers);
     if (api.mover.isMovable()) {
       headers.put("Lockstep-Movable", "true");
@@ -146,7 +140,7 @@ final class Call {
   }
 
   Response response() throws InterruptedException {
-    watchThread();
+    extension.watchThread();
     if (request.retry != Retry.KEYED) {
       return run(this::readSuccess);
     }
@@ -189,26 +183,9 @@ final class Call {
   }
 
   ResponseStream stream() throws InterruptedException {
-    watchThread();
+    extension.watchThread();
     patient = true;
     return run(this::beginStream);
-  }
-
-  private void watchThread() {
-    if (extensionMax > 0) {
-      processorWait = api.settings().resources().processorWait();
-    }
-  }
-
-  private void allowForSlowNode() {
-    if (allowance == 0 && extensionMax > 0) {
-      allowance = api.settings().resources().slowNodeAllowance();
-    }
-  }
-
-  /** The time that counts neither against the timeout nor against the limits of an attempt. */
-  private long extension() {
-    return Math.min(processorWait.nanos() + allowance, extensionMax);
   }
 
   /** Prevents further attempts. Any thread may call this. */
@@ -331,7 +308,7 @@ final class Call {
         }
         failures.add(route, problem);
         if (problem.status() == 504) {
-          allowForSlowNode();
+          extension.allowForSlowNode();
         }
         if (!problem.code().equals(Failures.RATE_LIMITED) || !mayRepeat()) {
           return null;
@@ -346,7 +323,7 @@ final class Call {
       throws InterruptedException {
     assert mayRepeat() : "a request that may be applied is not repeated without a key";
     Attempt attempt =
-        new Attempt(api, route, share, this::timeLeft, () -> System.nanoTime() - extension());
+        new Attempt(api, route, share, this::timeLeft, () -> System.nanoTime() - extension.nanos());
     long began = System.nanoTime();
     int moves = api.mover.moves();
     lacksSocket = false;
@@ -376,7 +353,7 @@ final class Call {
       lacksSocket = e instanceof Sockets.Exhausted;
       failures.add(attempt.route(), e);
       if (e instanceof SocketTimeoutException) {
-        allowForSlowNode();
+        extension.allowForSlowNode();
       }
       if (e instanceof SocketTimeoutException
           || (attempt.wasSent()
@@ -449,9 +426,9 @@ final class Call {
     if (isStopped()) {
       return 0;
     }
-    long extension = extension();
+    long added = extension.nanos();
     long now = clock.nanos();
-    return extension == 0 ? end - now : Math.max(end - now, timeoutEnd + extension - now);
+    return added == 0 ? end - now : Math.max(end - now, timeoutEnd + added - now);
   }
 
   private boolean isStopped() {

@@ -16,11 +16,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Linux counts that time in {@code schedstat}. Any thread may read the clock.
  *
  * <p>A new JVM needs up to a second of processor time for its first call. If many start at once,
- * that takes longer than the timeout, although the cluster is healthy. So the command line adds
- * this time to the timeouts of its calls.
+ * that takes longer than the timeout, although the cluster is healthy. So the commands that run a
+ * program add this time to the timeouts of their calls.
  */
 final class ProcessorWait implements Clock {
-  /** The command line sets this system property. In other programs a timeout is real time. */
+  /** These commands set this system property. Without it, a timeout is real time. */
   static final String PROPERTY = "lockstep.timeoutsExcludeProcessorWait";
 
   static final Clock NONE = () -> 0;
