@@ -17,10 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and checks a snapshot file. Owned by one thread. */
 final class SnapshotFileReader implements SnapshotSource {
+  /** What a reader compares besides the structure of the file. */
+  enum Checks {
+    /** They find any damage by a disk, at a small part of the cost of the digest. */
+    CHECKSUMS,
+    CHECKSUMS_AND_DIGEST
+  }
+
   private final String path;
   private final String advice;
   private final ReadableFile file;
-  private final MessageDigest digest = SnapshotFormat.digest();
+  private final @Nullable MessageDigest digest;
   private final SnapshotMeta meta;
 
   /**
@@ -40,7 +47,9 @@ final class SnapshotFileReader implements SnapshotSource {
    * @param path names the file in messages
    * @param advice ends the message about a damaged file
    */
-  SnapshotFileReader(ReadableFile file, String path, String advice) throws IOException {
+  SnapshotFileReader(ReadableFile file, String path, String advice, Checks checks)
+      throws IOException {
+    this.digest = checks == Checks.CHECKSUMS ? null : SnapshotFormat.digest();
     this.path = path;
     this.advice = advice;
     this.file = file;
@@ -112,7 +121,7 @@ final class SnapshotFileReader implements SnapshotSource {
     byte[] rest = read(SnapshotFormat.headerRest(start));
     byte[] header = Arrays.copyOf(start, start.length + rest.length);
     System.arraycopy(rest, 0, header, start.length, rest.length);
-    digest.update(header);
+    addToDigest(header, header.length);
     return SnapshotFormat.meta(header, path);
   }
 
@@ -129,18 +138,25 @@ final class SnapshotFileReader implements SnapshotSource {
     if (expected != SnapshotFormat.chunkCrc(chunks, chunk, 0, length)) {
       throw new Malformed("the checksum of chunk " + chunks + " is wrong");
     }
-    digest.update(head);
-    digest.update(crc);
-    digest.update(chunk, 0, length);
+    addToDigest(head, head.length);
+    addToDigest(crc, crc.length);
+    addToDigest(chunk, length);
     chunks++;
     bytes += length;
+  }
+
+  private void addToDigest(byte[] part, int length) {
+    if (digest != null) {
+      digest.update(part, 0, length);
+    }
   }
 
   private void readTrailer(byte[] head) throws IOException {
     byte[] rest = read(SnapshotFormat.TRAILER_BYTES - head.length);
     byte[] found = Arrays.copyOf(head, SnapshotFormat.TRAILER_BYTES);
     System.arraycopy(rest, 0, found, head.length, rest.length);
-    if (!Arrays.equals(found, SnapshotFormat.trailer(chunks, bytes, digest.digest()))) {
+    byte[] expected = digest == null ? SnapshotFormat.digestIn(found) : digest.digest();
+    if (!Arrays.equals(found, SnapshotFormat.trailer(chunks, bytes, expected))) {
       throw new Malformed("the digest at its end is wrong");
     }
     ByteBuffer more = ByteBuffer.allocate(SnapshotFormat.BLOCK_BYTES + SnapshotFormat.DIGEST_BYTES);

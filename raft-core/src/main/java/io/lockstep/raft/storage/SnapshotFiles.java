@@ -11,6 +11,7 @@ import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.spi.SnapshotStore;
 import io.lockstep.raft.spi.StateSnapshot;
 import io.lockstep.raft.spi.UnreadableSnapshotException;
+import io.lockstep.raft.storage.SnapshotFileReader.Checks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -135,7 +136,7 @@ public final class SnapshotFiles implements SnapshotStore {
    */
   public static SnapshotSource read(SnapshotDirectory.ReadableFile file, String path)
       throws IOException {
-    return new SnapshotFileReader(file, path, "");
+    return new SnapshotFileReader(file, path, "", Checks.CHECKSUMS_AND_DIGEST);
   }
 
   /** Whether these first bytes of a file are those of a snapshot, or a part of them. */
@@ -145,11 +146,16 @@ public final class SnapshotFiles implements SnapshotStore {
     return length > 0 && Arrays.equals(start, 0, length, magic, 0, length);
   }
 
+  /**
+   * A file with its final name has passed the check of its digest. In a new JVM, repeating that
+   * check would be a large part of a restart.
+   */
   private SnapshotFileReader reader(String name) throws IOException {
     return new SnapshotFileReader(
         directory.open(name),
         directory.describe(name),
-        "; the file stays for inspection until there is a newer snapshot");
+        "; the file stays for inspection until there is a newer snapshot",
+        name.endsWith(UNFINISHED) ? Checks.CHECKSUMS_AND_DIGEST : Checks.CHECKSUMS);
   }
 
   @Override

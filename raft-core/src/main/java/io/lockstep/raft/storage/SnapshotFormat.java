@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -94,6 +95,11 @@ final class SnapshotFormat {
     ByteWriter trailer = new ByteWriter(TRAILER_BYTES);
     trailer.i32(0).i32(chunks).i64(bytes).raw(digest, 0, digest.length);
     return trailer.i32(crc(trailer.array(), 0, trailer.size())).toArray();
+  }
+
+  static byte[] digestIn(byte[] trailer) {
+    int end = TRAILER_BYTES - Integer.BYTES;
+    return Arrays.copyOfRange(trailer, end - DIGEST_BYTES, end);
   }
 
   /**

@@ -228,6 +228,28 @@ class SnapshotFilesTest {
     demandDamaged(file, swapped, "two chunks changed places");
   }
 
+  /** The trailer is that of another snapshot with as many chunks and bytes. */
+  @Test
+  void digestIsComputedForABackupButNotAgainAtAStart() throws IOException {
+    Path file = directory.resolve(name(10));
+    open().save(meta(10), state(SMALL.reversed()));
+    byte[] other = Files.readAllBytes(file);
+    open().save(meta(10), state(SMALL));
+    byte[] bytes = Files.readAllBytes(file);
+    int trailer = bytes.length - SnapshotFormat.TRAILER_BYTES;
+    System.arraycopy(other, trailer, bytes, trailer, SnapshotFormat.TRAILER_BYTES);
+    Files.write(file, bytes);
+
+    assertEquals(SMALL, read(open()));
+    try (SnapshotSource backup =
+        SnapshotFiles.read(new LocalSnapshotDirectory(directory, disk), name(10))) {
+      for (Bytes chunk : SMALL) {
+        assertEquals(chunk, backup.next());
+      }
+      assertThrows(UnreadableSnapshotException.class, backup::next);
+    }
+  }
+
   @Test
   void aSnapshotWithAnotherNameIsFound() throws IOException {
     open().save(meta(10), state(SMALL));
