@@ -5,6 +5,7 @@ import io.lockstep.raft.EntryId;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.Membership;
+import io.lockstep.raft.NodeId;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.codec.MembershipCodec;
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Each operation of a shared entry counts as an entry. Thousands of quiet clients add many such
  * operations to a small state, and wait for their replay after an outage. That state is quicker to
  * write than to replay, so it gets a snapshot early.
+ *
+ * <p>A large state also gets a snapshot when the log is quiet, if the replay would add at least
+ * half to the time of its load. All members reach that point together, so each waits for another
+ * time.
  *
  * <h2>When the heap is nearly full</h2>
  *
@@ -61,12 +66,21 @@ final class SnapshotTaker {
 
   private static final long EARLY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** The replay of an operation takes at least as long as the load of this many bytes. */
+  private static final long OPERATION_BYTES = 256;
+
+  /** The intervals of {@link QuietTime} for the first member, and more for each further one. */
+  private static final int QUIET_INTERVALS_MIN = 2;
+
+  private static final int QUIET_INTERVALS_PER_MEMBER = 3;
+
   /** While the disk is full, the retry delay doubles at most this many times. */
   private static final int DOUBLINGS_MAX = 5;
 
   /** Entries may add this part of the heap to a heap that is nearly full. */
   private static final long OVERFLOW_DIVISOR = 32;
 
+  private final NodeId self;
   private final StateMachine<?> stateMachine;
   private final Heap heap;
   private final SnapshotStore store;
@@ -81,9 +95,14 @@ final class SnapshotTaker {
   private final SnapshotCounters counters;
 
   // Used by the apply loop only.
+  private final QuietTime quiet;
   private EntryId last = EntryId.NONE;
   private long clusterTimeMillis;
   private Membership membership;
+
+  /** The position of this node among the members. */
+  private int position;
+
   private long entries;
   private long entryBytes;
   private long entryBytesWithRoom;
@@ -109,6 +128,7 @@ final class SnapshotTaker {
 
   SnapshotTaker(NodeContext<?> node, LogWriter log) {
     NodeParts<?> parts = node.parts();
+    this.self = parts.self();
     this.stateMachine = parts.stateMachine();
     this.heap = stateMachine.heap();
     this.store = parts.snapshots();
@@ -117,12 +137,14 @@ final class SnapshotTaker {
     this.clock = parts.clock();
     this.listener = parts.listener();
     this.membership = parts.founders();
+    this.position = Math.max(0, membership.members().indexOf(self));
     this.options = parts.raftOptions().snapshots();
     this.failure = node.failure();
     this.log = log;
     this.counters = node.snapshotCounters();
     this.report = node.report();
     this.takenNanos = clock.nanoTime();
+    this.quiet = new QuietTime(apply, this::takeNext);
   }
 
   /** Called on the apply loop after each entry. */
@@ -133,8 +155,9 @@ final class SnapshotTaker {
     entries += operations;
     sharedOperations += operations - 1;
     entryBytes += entry.weightBytes();
+    quiet.addWork(entry.weightBytes() + operations * OPERATION_BYTES);
     if (entry.kind() == EntryKind.MEMBERSHIP) {
-      membership = MembershipCodec.decode(entry.payload());
+      setMembership(MembershipCodec.decode(entry.payload()));
     }
   }
 
@@ -153,7 +176,7 @@ final class SnapshotTaker {
     stateBytes = bytes;
     last = meta.last();
     clusterTimeMillis = meta.clusterTimeMillis();
-    membership = meta.membership();
+    setMembership(meta.membership());
     resetCounts();
   }
 
@@ -216,7 +239,8 @@ final class SnapshotTaker {
 
   private void takeIfDue() {
     boolean tooManySegments = entries > 0 && log.hasTooManySegments();
-    boolean due = tooManySegments || requested || entriesOutweighState() || isDueEarly();
+    boolean due =
+        tooManySegments || requested || entriesOutweighState() || isDueEarly() || isDueWhenQuiet();
     AppliedSnapshot snapshot = due && !saving && !unpublished && !loading ? capture() : null;
     if (snapshot == null) {
       return;
@@ -246,6 +270,21 @@ final class SnapshotTaker {
     return sharedOperations * EARLY_DIVISOR >= options.entriesMax()
         && stateBytes <= SMALL_STATE_BYTES
         && clock.nanoTime() - takenNanos >= EARLY_PAUSE_NANOS;
+  }
+
+  private boolean isDueWhenQuiet() {
+    boolean enough = entries >= options.entriesMax() || entryBytes >= options.entryBytesMax() / 4;
+    if (!enough
+        || stateBytes <= SMALL_STATE_BYTES
+        || entryBytes + entries * OPERATION_BYTES < stateBytes / 2) {
+      return false;
+    }
+    return quiet.hasLasted(QUIET_INTERVALS_MIN + position * QUIET_INTERVALS_PER_MEMBER);
+  }
+
+  private void setMembership(Membership changed) {
+    membership = changed;
+    position = Math.max(0, changed.members().indexOf(self));
   }
 
   private void save(SnapshotMeta meta, KeptState state, boolean tooManySegments) {
