@@ -14,6 +14,7 @@ final class CommitTime {
   private int awaited;
 
   private long beganNanos;
+  private long lastNanos;
 
   /** Call this before and after each new batch. */
   void observe(int nowInFlight, long nowNanos) {
@@ -25,9 +26,15 @@ final class CommitTime {
     } else if (awaited > 0 && ended > 0) {
       awaited = Math.max(0, awaited - ended);
       if (awaited == 0) {
-        shortest.add(nowNanos - beganNanos);
+        lastNanos = nowNanos - beganNanos;
+        shortest.add(lastNanos);
       }
     }
+  }
+
+  /** The last timed commit; 0 before the first. */
+  long lastNanos() {
+    return lastNanos;
   }
 
   /** The shortest recent commit; negative before the first. */
