@@ -14,7 +14,6 @@ final class CommitTime {
   private int awaited;
 
   private long beganNanos;
-  private long lastNanos;
 
   /** Call this before and after each new batch. */
   void observe(int nowInFlight, long nowNanos) {
@@ -26,15 +25,9 @@ final class CommitTime {
     } else if (awaited > 0 && ended > 0) {
       awaited = Math.max(0, awaited - ended);
       if (awaited == 0) {
-        lastNanos = nowNanos - beganNanos;
-        shortest.add(lastNanos);
+        shortest.add(nowNanos - beganNanos);
       }
     }
-  }
-
-  /** The last timed commit; 0 before the first. */
-  long lastNanos() {
-    return lastNanos;
   }
 
   /** The shortest recent commit; negative before the first. */

@@ -24,10 +24,6 @@ import org.jspecify.annotations.Nullable;
  * the proposals in flight or queued when a batch commits, and the next batch waits until it reaches
  * that size. This wait ends at the latest {@link #GATHER_NANOS} after the previous batch began.
  *
- * <p>If processors are scarce, commits are slow, and small batches would take the time that the
- * clients' requests need. So after a large batch, both waits can last for {@link #GATHER_COMMITS}
- * times the last commit, up to {@link #GATHER_NANOS_MAX}.
- *
  * <p>If all queued proposals are {@linkplain ProposalCompletion#isDeferrable deferrable}, they wait
  * for one that is not, until the oldest has waited {@link #DEFER_NANOS}. If commits are slow, they
  * wait for a fifth of a commit: a proposal that misses them costs a whole one.
@@ -35,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class ProposalQueue<R> {
   private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(8);
-  private static final int GATHER_COMMITS = 4;
   private static final long DEFER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private static final long DEFER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
@@ -58,9 +52,6 @@ final class ProposalQueue<R> {
   private final long ageNanosMax;
   private final CommitTime commitTime = new CommitTime();
   private long proposedNanos;
-
-  /** The number of proposals in the last batch. */
-  private int batchSize;
 
   /** The proposals in flight when the last batch began; 0 once all of them are committed. */
   private int uncommitted;
@@ -129,14 +120,14 @@ final class ProposalQueue<R> {
     long now = clock.nanoTime();
     commitTime.observe(inFlight, now);
     long elapsed = now - proposedNanos;
-    if (inFlight > 0 && elapsed < batchNanos()) {
+    if (inFlight > 0 && elapsed < BATCH_NANOS) {
       wakeUpSize = Integer.MAX_VALUE;
       return List.of();
     }
     if (inFlight == 0 && uncommitted > 0) {
       onCommitted(elapsed);
     }
-    if (elapsed < gatherNanos()) {
+    if (elapsed < GATHER_NANOS) {
       // Set before the size is read, so that a later offer wakes the loop if it fills the batch.
       wakeUpSize = expected;
       if (size.get() < expected) {
@@ -145,18 +136,7 @@ final class ProposalQueue<R> {
     }
     expected = 0;
     wakeUpSize = 0;
-    List<OpenProposal<R>> batch = defers() ? List.of() : poll(limit);
-    batchSize = batch.isEmpty() ? batchSize : batch.size();
-    return batch;
-  }
-
-  /** The longest wait for the commit of the previous batch. */
-  private long batchNanos() {
-    return batchSize < GATHER_PROPOSALS_MIN ? BATCH_NANOS : Math.max(BATCH_NANOS, gatherNanos());
-  }
-
-  private long gatherNanos() {
-    return Math.clamp(GATHER_COMMITS * commitTime.lastNanos(), GATHER_NANOS, GATHER_NANOS_MAX);
+    return defers() ? List.of() : poll(limit);
   }
 
   /** Whether the queued proposals wait for one that is not deferrable. Sets the timer if so. */
@@ -182,9 +162,9 @@ final class ProposalQueue<R> {
   private void onCommitted(long elapsedNanos) {
     int open = uncommitted + size.get();
     uncommitted = 0;
-    if (open >= GATHER_PROPOSALS_MIN && elapsedNanos < gatherNanos()) {
+    if (open >= GATHER_PROPOSALS_MIN && elapsedNanos < GATHER_NANOS) {
       expected = open;
-      wakeUpAfter.accept(gatherNanos() - elapsedNanos);
+      wakeUpAfter.accept(GATHER_NANOS - elapsedNanos);
     }
   }
 
@@ -196,7 +176,7 @@ final class ProposalQueue<R> {
     commitTime.observe(inFlight, nowNanos);
     if (inFlight > 0 && commitTime.nanos() >= SLOW_COMMIT_NANOS) {
       // More batches for each commit could fill the window of messages on a very slow disk.
-      wakeUpAfter.accept(Math.max(batchNanos(), commitTime.nanos() / 50));
+      wakeUpAfter.accept(Math.max(BATCH_NANOS, commitTime.nanos() / 50));
     }
   }
 

@@ -67,7 +67,7 @@ class ProposalQueueTest {
   }
 
   @Test
-  void afterAQuickCommitABatchWaitsAtMostAMillisecondForMoreProposals() {
+  void aBatchWaitsAtMostAMillisecondForMoreProposals() {
     commitOneWhileWaiting(ProposalQueue.GATHER_PROPOSALS_MIN - 1);
     node.time.passMillis(1);
     assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN - 1), batches());
@@ -80,43 +80,13 @@ class ProposalQueueTest {
   }
 
   @Test
-  void afterASlowCommitABatchWaitsUpToFourCommitsForMoreProposals() {
-    commitOneAfterAMillisecondWhileWaiting(ProposalQueue.GATHER_PROPOSALS_MIN - 1);
-    node.time.passMillis(2);
-    assertEquals(List.of(1), batches());
-    node.time.passMillis(1);
-    assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN - 1), batches());
-  }
-
-  @Test
-  void withFewClientsASlowCommitCausesNoWait() {
-    commitOneAfterAMillisecondWhileWaiting(ProposalQueue.GATHER_PROPOSALS_MIN - 2);
-    assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN - 2), batches());
-  }
-
-  @Test
-  void afterALargeBatchProposalsWaitAtMostEightMillisecondsForItsCommit() {
-    commitOneAfter(15);
-    for (int i = 1; i < ProposalQueue.GATHER_PROPOSALS_MIN; i++) {
-      propose("p" + i, true);
-    }
-    node.propose("the last of the batch");
-    node.time.passMillis(0);
-    node.propose("next");
-    node.time.passMillis(7);
-    turn();
-    assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN), batches());
-    node.time.passMillis(1);
-    turn();
-    assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN, 1), batches());
-  }
-
-  private void commitOneAfterAMillisecondWhileWaiting(int waiting) {
-    for (int i = 0; i <= waiting; i++) {
+  void afterASlowCommitABatchDoesNotWaitForMoreProposals() {
+    for (int i = 0; i < ProposalQueue.GATHER_PROPOSALS_MIN; i++) {
       propose("p" + i);
     }
     node.time.passMillis(1);
     node.effectsNow(committed(first(), 1));
+    assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN - 1), batches());
   }
 
   @Test
