@@ -79,6 +79,7 @@ class MainTest {
           --zookeeper=0.0.0.0:8400        | and --client 127.0.0.1:8400 use the same port
           --zookeeper=localhost:8500      | and --peer 127.0.0.1:8500 use the same port
           --zookeeper-timeout-max=25h     | is a duration from 500ms to 24h
+          --stop-timeout=30               | not '30': add a unit
           --zookeeper-timeout-min=90s     | is above --zookeeper-timeout-max
           --connections=0                 | at least 1
           --connections=99999999999       | '--connections'

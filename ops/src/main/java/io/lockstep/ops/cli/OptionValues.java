@@ -28,6 +28,7 @@ final class OptionValues {
       return Duration.ofMillis(
           Durations.millis(option, text.strip(), millisMin, hoursMax * 3_600_000L));
     } catch (ProblemException wrong) {
+      boolean lacksUnit = text.strip().matches("[0-9]+(\\.[0-9]+)?");
       throw new IllegalArgumentException(
           option
               + " is a duration from "
@@ -36,7 +37,7 @@ final class OptionValues {
               + hoursMax
               + "h, not '"
               + text
-              + "'",
+              + (lacksUnit ? "': add a unit, such as ms, s or m" : "'"),
           wrong);
     }
   }
