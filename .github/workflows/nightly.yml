@@ -24,6 +24,8 @@ jobs:
             command: bin/lockstep-sim --night 2h
           - name: fuzzers
             command: bin/lockstep-fuzz 3600
+          - name: faults
+            command: bin/lockstep-faults --minutes 60 --seconds 30 --seed "$GITHUB_RUN_NUMBER"
     steps:
       - uses: actions/checkout@v5
         with:
@@ -42,3 +44,8 @@ jobs:
           path: |
             system-tests/target/fuzz
             !system-tests/target/fuzz/*.jar
+      - if: failure() && matrix.name == 'faults'
+        uses: actions/upload-artifact@v7
+        with:
+          name: fault-histories
+          path: system-tests/target/faults

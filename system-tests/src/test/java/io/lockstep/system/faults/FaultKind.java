@@ -9,6 +9,8 @@ import java.util.Locale;
 public enum FaultKind {
   KILL_LEADER,
   KILL_FOLLOWER,
+  /** Random nodes, but never the first, so that a long run shows its leaks. */
+  KILL_MINORITY,
   KILL_MAJORITY,
   KILL_ALL,
   /** Random nodes are killed and restarted repeatedly. */
@@ -104,6 +106,7 @@ public enum FaultKind {
       case MOVE_MEMBER -> cluster.hosts();
       case KILL_LEADER,
           KILL_FOLLOWER,
+          KILL_MINORITY,
           KILL_MAJORITY,
           KILL_ALL,
           RESTART_STORM,
@@ -130,6 +133,7 @@ public enum FaultKind {
     return switch (this) {
       case KILL_LEADER -> ProcessFaults.killLeader(cluster);
       case KILL_FOLLOWER -> ProcessFaults.killFollower(cluster);
+      case KILL_MINORITY -> ProcessFaults.killMinority(cluster);
       case KILL_MAJORITY -> ProcessFaults.killMajority(cluster);
       case KILL_ALL -> ProcessFaults.killAll(cluster);
       case RESTART_STORM -> ProcessFaults.restartStorm(cluster);

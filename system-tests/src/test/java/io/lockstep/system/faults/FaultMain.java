@@ -18,7 +18,7 @@ public final class FaultMain {
   private static final String USAGE =
       """
       Usage: lockstep-faults [--kind KINDS] [--seconds N] [--nodes 3|5|3,5] [--observers N]
-                             [--seed S] [--hosts]
+                             [--seed S] [--hosts] [--minutes N]
              lockstep-faults --production [OPTIONS]    (see --production --help)
 
         --kind       KIND, several at once with +, one after the other with a comma (default: each)
@@ -27,6 +27,8 @@ public final class FaultMain {
         --observers  how many observers clients ask besides (default 0)
         --seed       what is left to chance follows from it (default 1)
         --hosts      each node is on a host of its own (a network namespace), with TLS
+        --minutes    repeats the kinds on one cluster for this long, and looks for leaks. By
+                     default, each strike is then a partition, a pause and a kill together
 
       Prints a line for each run, and a table of all at the end. Ends with status 1 if the contract
       was violated, a history was not decided, or clients were not answered before, between and
@@ -40,6 +42,7 @@ public final class FaultMain {
   private int observers;
   private long seed = 1;
   private boolean hosts;
+  private long minutes;
 
   private FaultMain() {}
 
@@ -51,7 +54,8 @@ public final class FaultMain {
       System.err.println("lockstep-faults: " + wrong.getMessage());
       System.exit(2);
     }
-    System.exit(main.runAll() ? 0 : 1);
+    boolean held = main.minutes > 0 ? main.runLong() : main.runAll();
+    System.exit(held ? 0 : 1);
   }
 
   private void read(List<String> arguments) {
@@ -74,13 +78,16 @@ public final class FaultMain {
       switch (name) {
         case "--kind" -> runs = Arrays.stream(value.split(",")).map(FaultMain::kinds).toList();
         case "--seconds" -> seconds = Long.parseLong(value);
+        case "--minutes" -> minutes = Long.parseLong(value);
         case "--nodes" -> sizes = Arrays.stream(value.split(",")).map(FaultMain::size).toList();
         case "--observers" -> observers = Integer.parseInt(value);
         case "--seed" -> seed = Long.parseLong(value);
         default -> throw new IllegalArgumentException("no option " + name + "; see --help");
       }
     }
-    if (runs.isEmpty()) {
+    if (runs.isEmpty() && minutes > 0) {
+      runs = LongRun.USUAL_ROUNDS;
+    } else if (runs.isEmpty()) {
       runs =
           Arrays.stream(FaultKind.values())
               .filter(kind -> kind.isPossible(hosts))
@@ -132,17 +139,8 @@ public final class FaultMain {
 
   private Outcome runOne(int size, List<FaultKind> kinds) throws Exception {
     Path directory = Files.createTempDirectory("lockstep-faults");
-    try (FaultyCluster cluster =
-        hosts
-            ? FaultyCluster.onHosts(size, directory, seed)
-            : FaultyCluster.of(size, directory, seed)) {
-      for (FaultKind kind : kinds) {
-        kind.prepare(cluster);
-      }
-      FaultRun.start(cluster);
-      for (int i = 1; i <= observers; i++) {
-        cluster.observer("o" + i);
-      }
+    try (FaultyCluster cluster = create(size, directory)) {
+      start(cluster, kinds);
       return Outcome.of(runOn(cluster, kinds));
     } catch (TestAbortedException skipped) {
       return Outcome.none(size, kinds, "skipped: " + skipped.getMessage());
@@ -151,6 +149,37 @@ public final class FaultMain {
       return Outcome.none(size, kinds, "failed: " + failed);
     } finally {
       delete(directory);
+    }
+  }
+
+  private boolean runLong() throws Exception {
+    boolean held = true;
+    for (int size : sizes) {
+      Path directory = Files.createTempDirectory("lockstep-faults");
+      try (FaultyCluster cluster = create(size, directory)) {
+        start(cluster, runs.stream().flatMap(List::stream).distinct().toList());
+        LongRun run = new LongRun(cluster, runs, Duration.ofSeconds(seconds), seed);
+        held &= run.runFor(Duration.ofMinutes(minutes));
+      } finally {
+        delete(directory);
+      }
+    }
+    return held;
+  }
+
+  private FaultyCluster create(int size, Path directory) throws IOException {
+    return hosts
+        ? FaultyCluster.onHosts(size, directory, seed)
+        : FaultyCluster.of(size, directory, seed);
+  }
+
+  private void start(FaultyCluster cluster, List<FaultKind> kinds) throws Exception {
+    for (FaultKind kind : kinds) {
+      kind.prepare(cluster);
+    }
+    FaultRun.start(cluster);
+    for (int i = 1; i <= observers; i++) {
+      cluster.observer("o" + i);
     }
   }
 

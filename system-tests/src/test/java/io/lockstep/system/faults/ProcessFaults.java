@@ -18,6 +18,11 @@ public final class ProcessFaults {
     return kill(cluster.some(1, cluster.local.except(cluster.leader())));
   }
 
+  static Fault killMinority(FaultyCluster cluster) throws Exception {
+    List<TestNodeProcess> candidates = cluster.local.except(cluster.nodes.getFirst());
+    return kill(cluster.some((cluster.nodes.size() - 1) / 2, candidates));
+  }
+
   static Fault killMajority(FaultyCluster cluster) throws Exception {
     return kill(cluster.some(cluster.nodes.size() / 2 + 1, cluster.nodes));
   }

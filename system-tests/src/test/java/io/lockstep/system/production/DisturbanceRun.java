@@ -3,6 +3,7 @@ package io.lockstep.system.production;
 import io.lockstep.system.faults.FaultClients;
 import io.lockstep.system.faults.Pace;
 import io.lockstep.system.harness.Figures;
+import io.lockstep.system.harness.Report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

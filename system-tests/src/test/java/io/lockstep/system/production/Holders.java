@@ -1,5 +1,6 @@
 package io.lockstep.system.production;
 
+import io.lockstep.system.harness.Report;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

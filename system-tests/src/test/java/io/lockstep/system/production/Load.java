@@ -2,6 +2,7 @@ package io.lockstep.system.production;
 
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.Recurring;
+import io.lockstep.system.harness.Report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.lockstep.system.production;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.system.harness.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;

@@ -1,6 +1,8 @@
 package io.lockstep.system.production;
 
 import io.lockstep.system.harness.Folders;
+import io.lockstep.system.harness.Report;
+import io.lockstep.system.harness.ResourceTrends;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

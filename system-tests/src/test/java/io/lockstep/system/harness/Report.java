@@ -1,4 +1,4 @@
-package io.lockstep.system.production;
+package io.lockstep.system.harness;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,25 +6,25 @@ import java.util.List;
 /**
  * The findings of a run. It collects all violations, because the first seldom explains a failure.
  */
-final class Report {
+public final class Report {
   private final List<String> lines = new ArrayList<>();
   private final String title;
   private boolean held = true;
 
-  Report(String title) {
+  public Report(String title) {
     this.title = title;
   }
 
-  void note(String finding) {
+  public void note(String finding) {
     check(true, finding);
   }
 
-  void check(boolean allowed, String finding) {
+  public void check(boolean allowed, String finding) {
     held &= allowed;
     lines.add((allowed ? "    " : "  ! ") + finding);
   }
 
-  boolean held() {
+  public boolean held() {
     return held;
   }
 

@@ -1,4 +1,4 @@
-package io.lockstep.system.production;
+package io.lockstep.system.harness;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

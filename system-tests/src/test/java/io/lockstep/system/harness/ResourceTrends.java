@@ -1,6 +1,5 @@
-package io.lockstep.system.production;
+package io.lockstep.system.harness;
 
-import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,14 +12,14 @@ import java.util.Map;
  * raises the lowest ones. So this compares the lowest samples of the second and the last third of a
  * run. In the first third, pools and caches fill.
  */
-final class ResourceTrends {
-  static final int SAMPLES_MIN = 6;
+public final class ResourceTrends {
+  public static final int SAMPLES_MIN = 6;
 
   private record Series(Resource resource, String node) {}
 
   private final Map<Series, List<Long>> samples = new LinkedHashMap<>();
 
-  void sample(List<TestNodeProcess> nodes) throws IOException {
+  public void sample(List<TestNodeProcess> nodes) throws IOException {
     for (Resource resource : Resource.values()) {
       for (TestNodeProcess node : nodes) {
         add(resource, node.id, resource.measure(node));
@@ -32,7 +31,7 @@ final class ResourceTrends {
     samples.computeIfAbsent(new Series(resource, node), _ -> new ArrayList<>()).add(value);
   }
 
-  Report report() {
+  public Report report() {
     Report report = new Report("resources, lowest in each third of the run");
     samples.forEach(
         (series, values) -> {

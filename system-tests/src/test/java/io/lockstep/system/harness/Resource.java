@@ -1,6 +1,5 @@
-package io.lockstep.system.production;
+package io.lockstep.system.harness;
 
-import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.hosts.Commands;
 import java.io.File;
 import java.io.IOException;
