@@ -12,9 +12,6 @@ import java.util.concurrent.Semaphore;
  * it is safe to wait for a renewal, and to acquire the grant again if it is lost.
  */
 final class FreshGrant {
-  /** The last attempt returns its grant as it is. */
-  static final int ATTEMPTS = 3;
-
   /** A fresh grant has a quarter of its ttl left before SIGTERM, or at least this time. */
   private static final long ENOUGH_MILLIS = 5_000;
 
@@ -25,24 +22,23 @@ final class FreshGrant {
 
   private FreshGrant() {}
 
-  /** All attempts together wait for other holders no longer than {@code wait}. */
+  /**
+   * Both attempts together wait for other holders no longer than {@code wait}. The second returns
+   * its grant as it is, so a cluster that is always slow delays the command by about one ttl.
+   */
   static <G extends Grant> G acquire(Acquisition<G> acquisition, Duration wait)
       throws InterruptedException {
     long begin = System.nanoTime();
-    Duration left = wait;
-    for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
-      try {
-        G grant = acquisition.acquire(left);
-        if (keepIfRenewed(grant)) {
-          return grant;
-        }
-      } catch (GrantLostException ignored) {
-        // The grant has expired before its response arrived.
+    try {
+      G grant = acquisition.acquire(wait);
+      if (keepIfRenewed(grant)) {
+        return grant;
       }
-      left = wait.minusNanos(System.nanoTime() - begin);
-      left = left.isNegative() ? Duration.ZERO : left;
+    } catch (GrantLostException ignored) {
+      // The grant has expired before its response arrived.
     }
-    return acquisition.acquire(left);
+    Duration left = wait.minusNanos(System.nanoTime() - begin);
+    return acquisition.acquire(left.isNegative() ? Duration.ZERO : left);
   }
 
   /** Waits until the grant is fresh. Releases it after its loss, and at an interrupt. */

@@ -116,10 +116,16 @@ class FreshGrantTest {
   }
 
   @Test
-  void lossInEachAttemptIsReported() {
+  void secondOldGrantIsUsedWithoutAnotherWait() throws Exception {
+    ScriptedGrant old = new ScriptedGrant(15, 4, "none");
+    assertSame(old.grant, acquire(WAIT, new ScriptedGrant(15, 4, "onLost"), old));
+  }
+
+  @Test
+  void secondLossIsReported() {
     LockstepException lost = failure("grant-lost");
-    assertThrows(GrantLostException.class, () -> acquire(WAIT, lost, lost, lost));
-    assertEquals(FreshGrant.ATTEMPTS, waits.size());
+    assertThrows(GrantLostException.class, () -> acquire(WAIT, lost, lost));
+    assertEquals(2, waits.size());
   }
 
   @Test
