@@ -60,8 +60,9 @@ public final class FleetRun {
             .formatted(secure.cluster().product(), fleet.size, fleet.kind));
     out.accept(
         "| Event | Stopped holders | All hold after, s | Handshakes begun | Nodes, cores"
-            + " | Clients, cores | Nodes, us/s per client | Nodes, KiB per client |");
-    out.accept("| --- ".repeat(8) + "|");
+            + " | Clients, cores | Nodes, us/s per client | Nodes, KiB per client"
+            + " | Largest node, MiB |");
+    out.accept("| --- ".repeat(9) + "|");
     try (RunningCluster running =
         RunningCluster.create(secure.cluster(), secure.launcher(), data)) {
       running.probeRarely();
@@ -129,7 +130,7 @@ public final class FleetRun {
     out.accept(
         String.format(
             Locale.ROOT,
-            "| %s | %d | %s | %d | %.2f | %.2f | %.0f | %d |",
+            "| %s | %d | %s | %d | %.2f | %.2f | %.0f | %d | %d |",
             event,
             after.stops - before.stops,
             holders < size
@@ -139,7 +140,8 @@ public final class FleetRun {
             cores,
             (after.clientSeconds - before.clientSeconds) / seconds,
             cores * 1e6 / size,
-            running.nodes.memoryKibibytes().map(used -> used - emptyKibibytes).sum() / size));
+            running.nodes.memoryKibibytes().map(used -> used - emptyKibibytes).sum() / size,
+            running.nodes.memoryMebibytes()));
     return holders == size;
   }
 
