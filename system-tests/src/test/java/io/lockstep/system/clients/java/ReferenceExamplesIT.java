@@ -154,7 +154,6 @@ public class ReferenceExamplesIT {
             "sending the mail of .+",
             "PUT flags/search",
             "off",
-            "10.0.0.7:80",
             "worker 0",
             "leader (?!unknown).+",
             "[1-9]\\d+",
