@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.clients.cli.CliRun;
-import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
@@ -96,10 +95,7 @@ class LargeZnodesIT {
 
   /** Creates the nodes, and then overwrites them in turn. Returns the number of the next write. */
   private static int write(TestNodeProcess node, int first, int count) throws IOException {
-    // A new cluster is ready a moment before it has raised its level.
-    Program.until(
-        "the level",
-        () -> Http.get(node.uri("/v1/cluster"), Program.BOUND).json().get("level").asInt() > 1);
+    node.awaitRaisedLevel();
     try (RawSession session = RawSession.open(node.zookeeperPort())) {
       for (int i = first; i < first + count; i++) {
         String path = "/n" + i % NODES;

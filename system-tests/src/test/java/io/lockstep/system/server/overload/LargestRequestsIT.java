@@ -71,6 +71,7 @@ class LargestRequestsIT {
     try (CheckedCluster cluster = new CheckedCluster(directory)) {
       cluster.founder.withZooKeeper().environment("LOCKSTEP_HEAP", "1g");
       cluster.local.startAll();
+      cluster.founder.awaitRaisedLevel();
       new LargestTreeRequests(cluster).sendAll();
     }
   }
@@ -80,6 +81,7 @@ class LargestRequestsIT {
     try (CheckedCluster cluster = new CheckedCluster(directory)) {
       cluster.founder.withZooKeeper().environment("LOCKSTEP_HEAP", "1g");
       cluster.local.startAll();
+      cluster.founder.awaitRaisedLevel();
       new LargestTreeRoutes(cluster).sendAll();
     }
   }
@@ -93,6 +95,7 @@ class LargestRequestsIT {
           .argument("--zookeeper-request-max", "16MB")
           .environment("LOCKSTEP_HEAP", "1g");
       cluster.local.startAll();
+      cluster.founder.awaitRaisedLevel();
       new LargestTreeRoutes(cluster).sendNodeOf(16 << 20);
     }
   }
@@ -106,6 +109,7 @@ class LargestRequestsIT {
           .withZooKeeper()
           .environment("LOCKSTEP_HEAP", StalledTreeClients.HEAP_MIB + "m");
       cluster.local.startAll();
+      cluster.founder.awaitRaisedLevel();
       new StalledTreeClients(cluster).sendAll();
     }
   }
