@@ -11,7 +11,7 @@ package io.lockstep.kv.command;
  * object as the quota counts it.
  *
  * <pre>{@code
- * if (draft.level >= Level.EIGHTH) {
+ * if (draft.level >= Level.NINTH) {
  * // the new rule
  * } else {
  * // what earlier programs do
@@ -55,11 +55,14 @@ public final class Level {
   /** The rules of the seventh release, which added jobs and a compact history of locks. */
   public static final int SEVENTH = 7;
 
-  /** The rules that no release has yet, so they may still change. */
+  /** The rules of the eighth release, which added schedules and pauses of jobs. */
   public static final int EIGHTH = 8;
 
+  /** The rules that no release has yet, so they may still change. */
+  public static final int NINTH = 9;
+
   /** The highest level that this program supports. */
-  public static final int NEWEST = EIGHTH;
+  public static final int NEWEST = NINTH;
 
   private Level() {}
 
@@ -74,6 +77,7 @@ public final class Level {
       case SIXTH -> 16;
       case SEVENTH -> 17;
       case EIGHTH -> 18;
+      case NINTH -> 19;
       default -> throw new UnknownLevel(level);
     };
   }

@@ -72,6 +72,7 @@ class CommandTraitsTest {
     assertEquals(15, Level.formatMax(Level.FIFTH));
     assertEquals(16, Level.formatMax(Level.SIXTH));
     assertEquals(17, Level.formatMax(Level.SEVENTH));
+    assertEquals(18, Level.formatMax(Level.EIGHTH));
   }
 
   @Test

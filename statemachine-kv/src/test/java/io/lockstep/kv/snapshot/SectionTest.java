@@ -17,6 +17,7 @@ class SectionTest {
     assertEquals(22, Section.at(Level.FIFTH).size());
     assertEquals(24, Section.at(Level.SIXTH).size());
     assertEquals(26, Section.at(Level.SEVENTH).size());
+    assertEquals(26, Section.at(Level.EIGHTH).size());
     assertEquals(Section.ALL, Section.at(Level.NEWEST));
   }
 
