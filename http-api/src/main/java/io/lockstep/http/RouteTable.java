@@ -211,9 +211,9 @@ final class RouteTable {
   }
 
   private void addLocks() {
-    var locks = new LocksResource(LockKind.LOCK, coordinator, mutations, reads, signer);
-    var elections = new LocksResource(LockKind.ELECTION, coordinator, mutations, reads, signer);
-    var semaphores = new LocksResource(LockKind.SEMAPHORE, coordinator, mutations, reads, signer);
+    var locks = locksOf(LockKind.LOCK);
+    var elections = locksOf(LockKind.ELECTION);
+    var semaphores = locksOf(LockKind.SEMAPHORE);
     var reports = new LockReportsResource(coordinator, reads);
     add("GET /v1/locks", ALL_LOCKS, ListResource.of(reads, LockKind.LOCK)::serve);
     add("POST /v1/locks:acquire", JSON, locks::acquireTogether);
@@ -240,6 +240,10 @@ final class RouteTable {
     add("GET /v1/lock-reports/top", JSON, reports::top);
     add("GET /v1/lock-reports/timeline", JSON, reports::timeline);
     add("GET /.well-known/jwks.json", JSON.with(PUBLIC, LOCAL), new JwksResource(reads)::serve);
+  }
+
+  private LocksResource locksOf(LockKind kind) {
+    return new LocksResource(kind, coordinator, mutations, reads, signer, hub);
   }
 
   private void addWatches() {

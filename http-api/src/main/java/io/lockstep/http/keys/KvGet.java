@@ -12,6 +12,7 @@ import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.watch.PollQuery;
 import io.lockstep.http.watch.WatchHub;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
@@ -51,7 +52,7 @@ public final class KvGet {
     if (!raw) {
       AcceptHeader.json(exchange);
     }
-    if (query.has("since") || query.has("wait")) {
+    if (PollQuery.isRequested(query)) {
       poll.serve(exchange, key, raw);
       return;
     }

@@ -1,15 +1,13 @@
 package io.lockstep.http.keys;
 
 import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.watch.LongPoll;
+import io.lockstep.http.watch.PollQuery;
 import io.lockstep.http.watch.WatchHub;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
@@ -19,15 +17,12 @@ import io.lockstep.kv.watch.Selection;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.LocalState;
 import io.vertx.core.http.HttpHeaders;
-import java.util.List;
 
 /**
  * {@code GET /v1/kv/{key}?since=44&wait=30s}: responds with the key as soon as it has changed after
  * revision {@code since}, or with 204 if it has not changed before the wait ends.
  */
 final class KvPoll {
-  private static final long WAIT_MILLIS_MAX = 60_000;
-
   private final Reads reads;
   private final WatchHub hub;
 
@@ -37,24 +32,9 @@ final class KvPoll {
   }
 
   void serve(Exchange exchange, Bytes key, boolean raw) {
-    exchange.record().variant("since");
-    Query query = exchange.query();
-    long since = query.revision("since");
-    String waitText = query.text("wait");
-    long waitMillis = waitText == null ? 0 : Durations.millis("wait", waitText, 0, WAIT_MILLIS_MAX);
-    if (since == 0) {
-      throw Query.bad(
-          "wait",
-          "needs since=R, the last revision that you have seen, so that you miss no change");
-    }
-    for (String past : List.of("at_revision", "at_time")) {
-      if (query.has(past)) {
-        throw Query.bad(past, "cannot be combined with since");
-      }
-    }
-    Consistency consistency = Consistency.of(query);
-    ClusterCheck.require(exchange);
-    query.finish();
+    PollQuery poll = PollQuery.of(exchange, "at_revision", "at_time");
+    long since = poll.since();
+    Consistency consistency = poll.consistency();
     if (exchange.list(HttpHeaders.IF_MATCH) != null
         || exchange.list(HttpHeaders.IF_NONE_MATCH) != null) {
       throw new ProblemException(
@@ -74,7 +54,11 @@ final class KvPoll {
             // the poll must start at "since".
             long after = record == null ? since : Math.max(since, view.revision());
             hub.poll(
-                x, new Selection.OneKey(key), after, waitMillis, new Ending(consistency, key, raw));
+                x,
+                new Selection.OneKey(key),
+                after,
+                poll.waitMillis(),
+                new Ending(consistency, key, raw));
           }
         });
   }
@@ -98,6 +82,12 @@ final class KvPoll {
     @Override
     public void changed(Exchange exchange, LocalState state) {
       Reads.local(exchange, consistency, state, (x, view) -> show(x, view, key, raw));
+    }
+
+    @Override
+    public int changedBytes(KvView view) {
+      KeyRecord record = view.get(key);
+      return record == null ? 0 : record.value().length();
     }
 
     @Override

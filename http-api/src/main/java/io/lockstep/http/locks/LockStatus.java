@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Responds to a GET of a lock, an election or a semaphore with its holders and its queue. */
 final class LockStatus {
   /** A response lists at most this many holders and this many waiters. */
-  private static final int SHOWN_MAX = 1_000;
+  static final int SHOWN_MAX = 1_000;
 
   private LockStatus() {}
 

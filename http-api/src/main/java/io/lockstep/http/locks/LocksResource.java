@@ -7,6 +7,8 @@ import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.watch.PollQuery;
+import io.lockstep.http.watch.WatchHub;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
@@ -21,15 +23,18 @@ public final class LocksResource {
   private final TicketRequests tickets;
   private final ForceRelease force;
   private final Reads reads;
+  private final WatchHub hub;
 
   public LocksResource(
       LockKind kind,
       Coordinator coordinator,
       Mutations mutations,
       Reads reads,
-      GrantSigner grants) {
+      GrantSigner grants,
+      WatchHub hub) {
     this.kind = kind;
     this.reads = reads;
+    this.hub = hub;
     this.acquisition = new LockAcquisition(coordinator, grants);
     this.holders = new HolderRequests(mutations, grants);
     this.tickets = new TicketRequests(coordinator, mutations, grants);
@@ -43,11 +48,14 @@ public final class LocksResource {
     }
   }
 
-  /** Shows the lock, or polls a ticket. */
+  /** Shows the lock, polls a ticket, or waits for a change of an election. */
   public void get(Exchange exchange) {
     if (TicketRequests.hasTicket(exchange)) {
       exchange.record().variant("ticket");
       tickets.poll(exchange, nameOf(exchange));
+    } else if (kind == LockKind.ELECTION && PollQuery.isRequested(exchange.query())) {
+      exchange.refuseBody();
+      ElectionPoll.serve(exchange, nameOf(exchange), reads, hub);
     } else {
       exchange.refuseBody();
       show(exchange, nameOf(exchange));

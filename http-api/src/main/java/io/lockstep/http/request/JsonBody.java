@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A JSON object in a request body. It is parsed strictly: no repeated names, nothing after the end,
- * no conversion between types, and limits on depth and numbers. A null field counts as absent. A
- * route reads the fields that it knows; {@link #finish} then refuses all others.
+ * and limits on depth and numbers. The only conversion between types is that an integer may be a
+ * string of digits, as Ansible and HTTPie send it. A null field counts as absent. A route reads the
+ * fields that it knows; {@link #finish} then refuses all others.
  */
 public final class JsonBody {
   private static final long EXACT_MAX = (1L << 53) - 1;
@@ -125,9 +126,14 @@ public final class JsonBody {
   }
 
   /**
-   * The integer value of a number, which may be written as {@code 5.0}; null for any other value.
+   * The value of an integer, which may be written as {@code 5.0} or {@code "5"}; null for any other
+   * value.
    */
   private static @Nullable Long exact(JsonNode value) {
+    if (value.isTextual()) {
+      Long integer = parseInteger(value.textValue());
+      return integer != null && integer >= -EXACT_MAX && integer <= EXACT_MAX ? integer : null;
+    }
     if (value.isIntegralNumber()) {
       long integer = value.longValue();
       // Version 0.1.0 accepts -2^63 as a number and reads it correctly, so clients may send it.
@@ -137,6 +143,15 @@ public final class JsonBody {
     }
     double number = value.isNumber() ? value.doubleValue() : Double.NaN;
     return Math.abs(number) <= FRACTIONS_MAX && number == Math.rint(number) ? (long) number : null;
+  }
+
+  /** Returns null unless {@code text} is an integer of 64 bits. */
+  private static @Nullable Long parseInteger(String text) {
+    try {
+      return INTEGER.matcher(text).matches() ? Long.valueOf(text) : null;
+    } catch (NumberFormatException tooLarge) {
+      return null;
+    }
   }
 
   /** An integer from {@code min} to 2^53 - 1. Throws if it is absent. */
@@ -182,7 +197,7 @@ public final class JsonBody {
   /** A size in bytes, given as a number or with a unit; {@code absent} if there is none. */
   public long size(String name, long absent) {
     JsonNode value = read(name);
-    if (value == null || !value.isTextual()) {
+    if (value == null || !value.isTextual() || exact(value) != null) {
       return number(name, 0, absent);
     }
     try {
@@ -336,24 +351,12 @@ public final class JsonBody {
     if (value == null) {
       throw missing(path + name);
     }
-    long integer = integer(name, value);
-    normalized.put(name, () -> LongNode.valueOf(integer));
-    return integer;
-  }
-
-  private long integer(String name, JsonNode value) {
-    Long exact = exact(value);
-    if (exact != null) {
-      return exact;
-    }
-    try {
-      if (value.isTextual() && INTEGER.matcher(value.textValue()).matches()) {
-        return Long.parseLong(value.textValue());
-      }
-    } catch (NumberFormatException e) {
+    Long integer = value.isTextual() ? parseInteger(value.textValue()) : exact(value);
+    if (integer == null) {
       throw refuse(name, NOT_64_BITS);
     }
-    throw refuse(name, NOT_64_BITS);
+    normalized.put(name, () -> LongNode.valueOf(integer));
+    return integer;
   }
 
   /** An integer of 64 bits; {@code absent} if there is none. */

@@ -28,6 +28,10 @@ final class PathOperations {
   static final String ANY_METHOD = "*";
 
   private static final String VERB = "verb";
+
+  /** A script that gets 200 from one of these verbs begins its work. */
+  private static final Set<String> GRANTING_VERBS = Set.of("acquire", "campaign", "claim", "join");
+
   private static final int SHOWN_CHARACTERS_MAX = 32;
 
   /** The path up to its parameter. */
@@ -79,12 +83,38 @@ final class PathOperations {
     Consumer<Exchange> handler = byMethod.getOrDefault(exchange.method(), byMethod.get(ANY_METHOD));
     if (handler == null) {
       String allow = String.join(", ", allowed);
-      exchange.with(HttpHeaders.ALLOW, allow);
-      throw new ProblemException(
-          Problem.of(ProblemCode.METHOD_NOT_ALLOWED, "this route supports only " + allow)
-              .with("allow", allow));
+      throw notAllowed(exchange, allow, "this route supports only " + allow);
+    }
+    if (hasParameter && (exchange.method().equals("GET") || exchange.method().equals("HEAD"))) {
+      refuseGrantingVerb(exchange);
     }
     return handler;
+  }
+
+  /**
+   * Without a body, curl sends a GET, which would read a name that ends with the verb. The poll of
+   * a ticket passes: its {@code Location} spells the name as the acquire did.
+   */
+  private void refuseGrantingVerb(Exchange exchange) {
+    String path = exchange.target().path();
+    int colon = path.lastIndexOf(':');
+    String verb = colon < 0 ? "" : path.substring(colon + 1);
+    if (GRANTING_VERBS.contains(verb)
+        && byVerb.containsKey(verb)
+        && !exchange.query().has("ticket")) {
+      throw notAllowed(
+          exchange,
+          "POST",
+          ":"
+              + verb
+              + " needs a POST, as curl sends with -X POST or -d; a colon in a name is written %3A");
+    }
+  }
+
+  private static ProblemException notAllowed(Exchange exchange, String allow, String detail) {
+    exchange.with(HttpHeaders.ALLOW, allow);
+    return new ProblemException(
+        Problem.of(ProblemCode.METHOD_NOT_ALLOWED, detail).with("allow", allow));
   }
 
   private Consumer<Exchange> chooseByVerb(Exchange exchange) {

@@ -4,11 +4,9 @@ import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.WatchCursor;
 import io.lockstep.kv.watch.WatchStep;
-import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.LocalState;
 import io.lockstep.service.RequestRefusal;
 import io.vertx.core.Vertx;
@@ -22,10 +20,13 @@ public final class LongPoll implements Watcher {
   private static final int STEP_BYTES = 64 << 10;
   private static final long NO_TIMER = -1;
 
-  /** Writes the response. One of these methods is called, once. */
+  /** Writes the response. One of the methods with an exchange is called, once. */
   public interface Ending {
     /** A selected object has changed; {@code state} has the current values. */
     void changed(Exchange exchange, LocalState state);
+
+    /** The approximate size of the response after a change. */
+    int changedBytes(KvView view);
 
     /** No selected object has changed up to the revision of {@code state}. */
     void unchanged(Exchange exchange, LocalState state);
@@ -106,7 +107,7 @@ public final class LongPoll implements Watcher {
       case WatchStep.Changes changes -> {
         if (!changes.frames().isEmpty()) {
           finish(() -> ending.changed(exchange, state));
-          return cursor.costBytes() + responseBytes(state.view());
+          return cursor.costBytes() + ending.changedBytes(state.view());
         } else if (changes.more()) {
           hub.ready(this);
         } else if (timedOut) {
@@ -118,12 +119,6 @@ public final class LongPoll implements Watcher {
       }
     }
     return cursor.costBytes();
-  }
-
-  /** The approximate size of the response after a change. */
-  private int responseBytes(KvView view) {
-    KeyRecord record = selection() instanceof Selection.OneKey(Bytes key) ? view.get(key) : null;
-    return record == null ? 0 : record.value().length();
   }
 
   private void onTimeout() {

@@ -58,7 +58,7 @@ class TxnStatusTest {
         badField(condition("{\"key\":\"a\",\"version\":1,\"mod_revision\":1}")),
         badField(condition("{\"key\":\"a\",\"version\":-1}")),
         badField(condition("{\"key\":\"a\",\"version\":1.5}")),
-        badField(condition("{\"key\":\"a\",\"version\":\"1\"}")),
+        badField(condition("{\"key\":\"a\",\"version\":\"one\"}")),
         badField(condition("{\"key\":\"a\",\"version\":1,\"op\":\"==\"}")),
         badField(condition("{\"key\":\"a\",\"exists\":1}")),
         badField(condition("{\"key\":\"a\",\"lease\":\"x\"}")),

@@ -71,6 +71,14 @@ class ElectionsTest {
   }
 
   @Test
+  void tokenInQuotesRenewsAndResigns() throws Exception {
+    String quoted = "{\"token\":\"" + win("quoted", "n1").get("token").asText() + "\"}";
+    assertEquals(200, call("quoted", "renew", quoted).status());
+    assertEquals(200, call("quoted", "resign", quoted).status());
+    assertEquals("election-vacant", election("quoted").get("code").asText());
+  }
+
+  @Test
   void holderOfAnElectionPublishesValuesAndResigns() throws Exception {
     Response vacant = http.get("/v1/elections/w");
     assertEquals(404, vacant.status());

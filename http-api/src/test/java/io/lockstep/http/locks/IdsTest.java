@@ -53,7 +53,7 @@ class IdsTest {
         refused("POST", "/v1/ids", 405, "method-not-allowed"),
         advance.body("{}"),
         advance.body("{\"token\":0}"),
-        advance.body("{\"token\":\"47\"}"),
+        advance.body("{\"token\":\"47a\"}"),
         advance.body("{\"token\":9007199254740993}"),
         refused("POST", "/v1/fences/f:advance", 400, "unknown-field")
             .body("{\"token\":1,\"tokne\":2}"),

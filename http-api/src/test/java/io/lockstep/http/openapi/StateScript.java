@@ -355,6 +355,8 @@ final class StateScript {
       String resign = "{\"token\":" + elected.json().get("token").asLong() + "}";
       request(200, "POST", election + ":resign", resign);
     }
+    request(204, "GET", election + "?since=99999", "");
+    request(410, "GET", election + "?since=1&epoch=2", "");
     request(504, "GET", election + "?min_revision=99999", "", SHORT_TIMEOUT);
     request(422, "GET", "/v1/elections/" + "k".repeat(1025), "");
   }
@@ -534,6 +536,7 @@ final class StateScript {
     request(410, "POST", "/v1/revert/a", RevertScript.body(2, 2));
     request(410, "GET", "/v1/tree/revert/a?to_revision=2", "");
     request(410, "POST", "/v1/tree/revert/a", RevertScript.body(2, 2));
+    request(410, "GET", "/v1/elections/never?since=2", "");
     request(410, "GET", "/v1/undo/2", "");
     request(410, "POST", "/v1/undo/2", "");
     request(410, "GET", "/v1/watch/for-ever?from=2", "");

@@ -89,6 +89,26 @@ class JsonBodyTest {
   }
 
   @Test
+  void integerInQuotesMeansTheSameAsWithout() {
+    List<Function<JsonBody, Number>> readings =
+        List.of(
+            body -> body.number("a", 1),
+            body -> body.numberIn("a", 1, 50),
+            body -> body.size("a", 0));
+    for (Function<JsonBody, Number> reading : readings) {
+      JsonBody quoted = json("{\"a\":\"47\"}");
+      JsonBody plain = json("{\"a\":47}");
+      assertEquals(reading.apply(plain), reading.apply(quoted));
+      assertEquals(plain.normalForm(), quoted.normalForm());
+      for (String other : List.of("", "-1", "047", "4.0", "4 7", "0x2f", "9007199254740992")) {
+        rejected(ProblemCode.BAD_FIELD, "{\"a\":\"" + other + "\"}", reading);
+      }
+    }
+    assertEquals(-3, json("{\"a\":\"-3\"}").numberIn("a", -5, 5));
+    assertEquals((1L << 53) - 1, json("{\"a\":\"9007199254740991\"}").number("a", 1));
+  }
+
+  @Test
   void integerStringsHaveOnlyDigits() {
     assertEquals(-5, json("{\"a\":\"-5\"}").integer("a"));
     assertEquals(0, json("{\"a\":\"0\"}").integer("a"));

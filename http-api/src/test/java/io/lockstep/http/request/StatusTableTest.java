@@ -302,7 +302,7 @@ class StatusTableTest {
         refused("POST", "/v1/locks/a:steal", 404, "unknown-verb").body("{}"),
         refused("POST", "/v1/locks/a", 404, "unknown-verb").body("{}"),
         refused("POST", "/v1/locks/a:release", 400, "bad-field").body("{}"),
-        refused("POST", "/v1/locks/a:release", 400, "bad-field").body("{\"token\":\"47\"}"),
+        refused("POST", "/v1/locks/a:release", 400, "bad-field").body("{\"token\":\"47a\"}"),
         refused("POST", "/v1/locks/a:release", 400, "bad-field").body("{\"token\":4.5}"),
         refused("POST", "/v1/locks/a:release", 400, "bad-field").body("{\"token\":0}"),
         refused("POST", "/v1/locks/a:release", 409, "not-holder").body("{\"token\":47}"),

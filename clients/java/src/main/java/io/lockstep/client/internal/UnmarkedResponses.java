@@ -61,6 +61,7 @@ final class UnmarkedResponses {
           + "|election-vacant|no-such-route|unknown-verb";
 
   private static final String KEYS = "GET /v1/kv(/.*)?";
+  private static final String POLLS = KEYS + "|GET /v1/elections/.+";
   private static final String WATCH = "(GET|POST) /v1/watch(/.*)?";
   private static final String BACKUP = "GET /v1/backup";
   private static final Pattern STREAM = Pattern.compile("application/x-ndjson|text/event-stream");
@@ -121,10 +122,10 @@ final class UnmarkedResponses {
     boolean binary = type.startsWith("application/octet-stream");
     if (STREAM.matcher(type).lookingAt()) {
       return request.method.equals("GET") || route.matches(WATCH);
+    } else if (head.status() == 204 && route.matches(POLLS)) {
+      return request.hasParameter("since") && (type.isEmpty() || hasRequestId(head));
     } else if (route.matches(KEYS)) {
-      return head.status() == 204
-          ? request.hasParameter("since") && (type.isEmpty() || hasRequestId(head))
-          : request.hasParameter("raw") && (binary || hasRevisionAsEtag(head));
+      return request.hasParameter("raw") && (binary || hasRevisionAsEtag(head));
     } else if (route.equals(BACKUP)) {
       return binary
           || head.header("Content-Disposition").orElse("").contains("filename=\"lockstep-");
