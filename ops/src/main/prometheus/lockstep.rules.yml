@@ -88,6 +88,14 @@ groups:
           summary: "The disk of {{ $labels.instance }} takes more than 50 ms to force the log"
           runbook: docs/how-to/respond-to-alerts.md#lockstepslowdisk
 
+      - alert: LockstepWritesHeldBack
+        expr: max by (job) (increase(lockstep_writes_held_seconds_total[10m])) > 10
+        labels:
+          severity: warning
+        annotations:
+          summary: "Large writes to {{ $labels.job }} wait, because a member is short of memory"
+          runbook: docs/how-to/respond-to-alerts.md#lockstepwritesheldback
+
       - alert: LockstepStateDiverged
         expr: lockstep_state_agreement == 2 or lockstep_state_members_diverged > 0
         labels:

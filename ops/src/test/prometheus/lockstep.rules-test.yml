@@ -22,6 +22,7 @@ tests:
       - { series: 'lockstep_certificate_expires_seconds{job="a", instance="n1"}', values: '5000000-30x60' }
       - { series: 'lockstep_log_force_seconds_sum{job="a", instance="n1"}', values: '0+1x60' }
       - { series: 'lockstep_log_force_seconds_count{job="a", instance="n1"}', values: '0+1000x60' }
+      - { series: 'lockstep_writes_held_seconds_total{job="a", instance="n1"}', values: '0+0.25x60' }
       - { series: 'lockstep_state_agreement{job="a", instance="n1"}', values: '0 1 0x58' }
       - { series: 'lockstep_state_members_diverged{job="a", instance="n1"}', values: '0x60' }
       - { series: 'lockstep_storage_damages_total{job="a", instance="n1"}', values: '0x60' }
@@ -53,6 +54,8 @@ tests:
       - { series: 'lockstep_certificate_expires_seconds{job="a", instance="n1"}', values: '86400x60' }
       - { series: 'lockstep_log_force_seconds_sum{job="a", instance="n1"}', values: '0+10x60' }
       - { series: 'lockstep_log_force_seconds_count{job="a", instance="n1"}', values: '0+100x60' }
+      - { series: 'lockstep_writes_held_seconds_total{job="a", instance="n1"}', values: '0+1x60' }
+      - { series: 'lockstep_writes_held_seconds_total{job="a", instance="n2"}', values: '0+1x60' }
       - { series: 'lockstep_state_agreement{job="a", instance="n3"}', values: '2x60' }
       - { series: 'lockstep_state_agreement{job="a", instance="n2"}', values: '0 1x60' }
       - { series: 'lockstep_state_members_diverged{job="a", instance="n1"}', values: '1x60' }
@@ -78,6 +81,7 @@ tests:
           - { labels: '{alertname="LockstepQuotaNearlyReached", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepCertificateExpiresSoon", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepSlowDisk", job="a", instance="n1", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepWritesHeldBack", job="a", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepStateDiverged", job="a", instance="n1", severity="critical"}', value: 1 }
           - { labels: '{alertname="LockstepStateDiverged", job="a", instance="n3", severity="critical"}', value: 1 }
           - { labels: '{alertname="LockstepStateUndecided", job="a", instance="n2", severity="critical"}', value: 1 }

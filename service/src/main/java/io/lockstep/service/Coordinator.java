@@ -58,6 +58,7 @@ public final class Coordinator {
   private final Housekeeping housekeeping;
   private final MembershipRequests membership;
   private final MemberReports memberReports;
+  private final MemoryPressure pressure;
   private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   public Coordinator(CoordinatorParts parts, CoordinatorOptions options) {
@@ -72,7 +73,7 @@ public final class Coordinator {
     revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
     HandOverCoalescer handOvers = new HandOverCoalescer(parts, revisionWaits, this::confirmEarly);
     memberReports = new MemberReports(parts);
-    MemoryPressure pressure = new MemoryPressure(parts, memberReports);
+    pressure = new MemoryPressure(parts, memberReports);
     router =
         new ProposalRouter(parts, admission, pressure, sweeper, renewals, ids, handOvers, forwards);
     forwardedProposals = new ForwardedProposals(parts, admission, pressure, router, sweeper);
@@ -91,6 +92,7 @@ public final class Coordinator {
             membership,
             disconnectReports,
             memberReports,
+            pressure,
             SERVICE_PRINCIPAL);
   }
 
@@ -280,6 +282,11 @@ public final class Coordinator {
   /** Whether the log disk of this node has more free space than its reserve, as writes require. */
   public boolean hasRoom() {
     return Admission.hasRoom(parts.raft(), RequestPriority.WRITE);
+  }
+
+  /** The time for which this node has held back large writes for a snapshot, since its start. */
+  public long writesHeldNanos() {
+    return pressure.heldNanos();
   }
 
   /** The free space on the log disk of this node. */

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every node sends its {@link MemberReport} and announces its addresses and public key. A leader
  * also sets the level and quota of a new cluster, compacts the history, removes the waiters of
- * ended processes, detects when its commits stall, and returns the leadership to the preferred
- * zone.
+ * ended processes, detects when its commits stall, and transfers the leadership to a healthy voter
+ * or to the preferred zone.
  */
 final class Housekeeping {
   /**
@@ -45,6 +45,8 @@ final class Housekeeping {
   private final MemberAnnouncer announcer;
   private final DisconnectReports disconnectReports;
   private final MemberReports memberReports;
+  private final MemoryPressure pressure;
+  private final LeaderHealth health;
   private final CompactionSchedule compactions;
   private final LeaderPlacement placement;
   private boolean commandInFlight;
@@ -62,6 +64,7 @@ final class Housekeeping {
       MembershipRequests membership,
       DisconnectReports disconnectReports,
       MemberReports memberReports,
+      MemoryPressure pressure,
       String principal) {
     this.parts = parts;
     this.options = options;
@@ -70,6 +73,8 @@ final class Housekeeping {
     this.principal = principal;
     this.disconnectReports = disconnectReports;
     this.memberReports = memberReports;
+    this.pressure = pressure;
+    this.health = new LeaderHealth(parts, memberReports);
     this.announcer = new MemberAnnouncer(parts, router, membership, principal);
     this.leaderContact = new LeaderContact(parts);
     this.progress = new CommitProgress(options.stallMillisMax());
@@ -101,6 +106,8 @@ final class Housekeeping {
     leaderContact.check(now);
     disconnectReports.submitDue(now);
     memberReports.sendDue(status, now);
+    pressure.check(now);
+    health.check(status, now);
     if (!status.isLeader()) {
       leaderSinceNanos = now;
     }

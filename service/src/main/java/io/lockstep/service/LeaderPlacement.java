@@ -114,6 +114,7 @@ final class LeaderPlacement {
     MemberReport report = known.report();
     return report.zone().equals(zone)
         && !report.diskShort()
+        && report.strain() == SnapshotStrain.NONE
         && report.stalenessMillis() >= 0
         && report.stalenessMillis() <= AGE_MILLIS_MAX;
   }

@@ -107,15 +107,18 @@ public final class MemberReports {
     balance.update(own == null || !isVoter ? 0 : own.connections(), others, nowNanos);
   }
 
-  /** A member that is far behind does not count, because fewer writes would not help it. */
-  boolean isAnotherShortOfMemory() {
-    for (Received last : received.values()) {
-      if (last.report().strain() == SnapshotStrain.SHORT_OF_MEMORY
-          && last.isWithin(CURRENT_NANOS, parts.clock().nanoTime())) {
-        return true;
-      }
+  /**
+   * The strain of a member. Null if the member is silent or far behind: it then helps no majority,
+   * and fewer writes would not help it.
+   */
+  @Nullable SnapshotStrain strainOf(NodeId member) {
+    if (member.equals(parts.self())) {
+      return SnapshotStrain.of(parts);
     }
-    return false;
+    Received last = received.get(member);
+    return last != null && last.isWithin(CURRENT_NANOS, parts.clock().nanoTime())
+        ? last.report().strain()
+        : null;
   }
 
   /**

@@ -1,13 +1,17 @@
 package io.lockstep.service;
 
 import io.lockstep.kv.command.RequestPriority;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RaftStatus;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Keeps writes out of the log while a member is short of memory for its snapshot (ADR 43). Each
- * member must apply an entry at once, so this is the last place where a write can wait without
- * delaying a renewal. Thread-safe.
+ * Keeps writes out of the log while the leader, or a voter that the majority needs, is short of
+ * memory for its snapshot (ADR 43). The leader must apply an entry at once, so this is the last
+ * place where a write can wait without delaying a renewal. Thread-safe, except {@link #check}.
  */
 final class MemoryPressure {
   /** Small writes go on at this rate, because some clients hold their locks by them. */
@@ -20,11 +24,27 @@ final class MemoryPressure {
   private final CoordinatorParts parts;
   private final MemberReports reports;
   private final AtomicReference<Second> smallWrites;
+  private final AtomicLong heldNanos = new AtomicLong();
+  private long checkedAtNanos;
 
   MemoryPressure(CoordinatorParts parts, MemberReports reports) {
     this.parts = parts;
     this.reports = reports;
     this.smallWrites = new AtomicReference<>(new Second(parts.clock().nanoTime(), 0));
+    this.checkedAtNanos = parts.clock().nanoTime();
+  }
+
+  /** Counts the time under pressure. Called periodically on the service loop. */
+  void check(long nowNanos) {
+    if (isHigh()) {
+      heldNanos.addAndGet(nowNanos - checkedAtNanos);
+    }
+    checkedAtNanos = nowNanos;
+  }
+
+  /** The time for which this node has held back large writes since its start. */
+  long heldNanos() {
+    return heldNanos.get();
   }
 
   /** Whether pressure keeps such a request out of the log: it is large, and may grow the state. */
@@ -64,6 +84,27 @@ final class MemoryPressure {
   }
 
   private boolean isHigh() {
-    return parts.raft().isShortOfMemory() || reports.isAnotherShortOfMemory();
+    RaftStatus status = parts.raft().status();
+    NodeId leader = status.leader();
+    return (leader != null && isShort(leader))
+        || needsShortVoter(status.membership().voters())
+        || needsShortVoter(status.membership().outgoing());
+  }
+
+  private boolean needsShortVoter(List<NodeId> voters) {
+    for (NodeId voter : voters) {
+      if (isShort(voter)) {
+        return voters.stream().filter(this::isFit).count() <= voters.size() / 2;
+      }
+    }
+    return false;
+  }
+
+  private boolean isShort(NodeId member) {
+    return reports.strainOf(member) == SnapshotStrain.SHORT_OF_MEMORY;
+  }
+
+  private boolean isFit(NodeId member) {
+    return reports.strainOf(member) == SnapshotStrain.NONE;
   }
 }

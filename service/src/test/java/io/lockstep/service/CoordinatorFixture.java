@@ -56,6 +56,7 @@ final class CoordinatorFixture {
   final List<Proposed> proposed = new ArrayList<>();
   final List<ReadCompletion> reads = new ArrayList<>();
   final List<Sent> sent = new ArrayList<>();
+  final List<String> transfers = new ArrayList<>();
 
   /** The timing of all committed proposals. */
   Timing timing = new Timing(10, 20, 30, 40);
@@ -375,7 +376,7 @@ final class CoordinatorFixture {
 
     @Override
     public void transferLeadership(@Nullable NodeId to, TransferCause cause) {
-      throw new AssertionError("no test uses this method");
+      transfers.add(to + " " + cause);
     }
   }
 

@@ -33,6 +33,11 @@ class LeaderPlacementTest {
   }
 
   private static Known report(String zone, long age, long staleness, boolean diskShort) {
+    return report(zone, age, staleness, diskShort, SnapshotStrain.NONE);
+  }
+
+  private static Known report(
+      String zone, long age, long staleness, boolean diskShort, SnapshotStrain strain) {
     return new Known(
         new MemberReport(
             3,
@@ -52,7 +57,7 @@ class LeaderPlacementTest {
             Bottlenecks.NONE,
             ClientPorts.NONE,
             null,
-            SnapshotStrain.NONE),
+            strain),
         age,
         0);
   }
@@ -105,6 +110,7 @@ class LeaderPlacementTest {
             report("home", 3_000, 100, false),
             report("home", 0, 3_000, false),
             report("home", 0, -1, false),
+            report("home", 0, 100, false, SnapshotStrain.SHORT_OF_MEMORY),
             report("home", 0, 100, true))) {
       assertEquals(NEVER, lead(SELF, 9));
       reports.put(HOME, unready);

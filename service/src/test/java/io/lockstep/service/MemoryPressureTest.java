@@ -16,17 +16,23 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestPriority;
+import io.lockstep.raft.Learner;
 import io.lockstep.raft.Membership;
+import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.service.CoordinatorFixture.Answers;
 import io.lockstep.service.CoordinatorFixture.Proposed;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Writes stay out of the log while a member is short of memory for its snapshot. */
+/** Writes stay out of the log while a needed member is short of memory for its snapshot. */
 class MemoryPressureTest {
   private static final Command LARGE = putOf(400_000);
   private static final SubmissionResult REFUSED =
@@ -35,6 +41,8 @@ class MemoryPressureTest {
   /** Its key is long, so it has the window of writes with a few KiB. */
   private static final Command DELETE =
       new Command.Delete(Bytes.wrap(new byte[8_000]), new KeyCondition.Always(), List.of(), false);
+
+  private static final Membership THREE = new Membership(List.of(SELF, OTHER, THIRD));
 
   private final CoordinatorFixture node = new CoordinatorFixture();
 
@@ -61,9 +69,15 @@ class MemoryPressureTest {
 
   /** The reports that a follower sends within one run of its periodic work after each change. */
   private static List<MemberReport> reportsOfFollower(boolean isCurrent, boolean... shortages) {
+    return reportsOfFollower(isCurrent, Room.AMPLE, shortages);
+  }
+
+  private static List<MemberReport> reportsOfFollower(
+      boolean isCurrent, Room room, boolean... shortages) {
     CoordinatorFixture follower = new CoordinatorFixture();
     follower.membership = new Membership(List.of(SELF, OTHER));
     follower.leader = OTHER;
+    follower.room = room;
     follower.confirmedAtNanos = isCurrent ? follower.time.in(0) : RaftStatus.NEVER;
     follower.coordinator.start();
     for (boolean isShort : shortages) {
@@ -149,7 +163,8 @@ class MemoryPressureTest {
   }
 
   @Test
-  void writesWaitForAFollowerWhichReportsEachChangeAtOnce() {
+  void writesWaitForANeededFollowerWhichReportsEachChangeAtOnce() {
+    node.membership = THREE;
     List<MemberReport> reports = reportsOfFollower(true, false, true, false);
     assertEquals(3, reports.size());
     arrive(reports.get(1));
@@ -164,6 +179,7 @@ class MemoryPressureTest {
 
   @Test
   void memberThatFallsSilentOrIsFarBehindStopsNoWrites() {
+    node.membership = THREE;
     arrive(reportsOfFollower(true, true).getFirst());
     submit(1, LARGE);
     node.time.advance(5_020);
@@ -173,6 +189,100 @@ class MemoryPressureTest {
     arrive(reportsOfFollower(false, true).getFirst());
     submit(1, LARGE);
     assertEquals(List.of(LARGE), proposed());
+  }
+
+  /**
+   * Sets the members n1, n2 and so on: each is short of memory (S), short of disk space (D), fit
+   * (f), far behind (b) or silent (-). This node is n1.
+   */
+  private void setMembers(String states) {
+    node.shortOfMemory = states.charAt(0) == 'S';
+    node.room = states.charAt(0) == 'D' ? Room.RESERVE : Room.AMPLE;
+    for (int i = 1; i < states.length(); i++) {
+      char state = states.charAt(i);
+      if (state != '-') {
+        MemberReport report =
+            reportsOfFollower(state != 'b', state == 'D' ? Room.RESERVE : Room.AMPLE, state == 'S')
+                .getFirst();
+        node.arrive(new NodeId("n" + (i + 1)), new ServiceMessage.Report(7, 0, report));
+      }
+    }
+  }
+
+  private static List<NodeId> ids(String numbers) {
+    return numbers.chars().mapToObj(number -> new NodeId("n" + (char) number)).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // The states, the leader, the voters, the outgoing voters. Further members are observers.
+    "fffS,  n1, 123,   '',  false",
+    "ff-S,  n1, 123,   '',  false",
+    "fS,    n1, 1,     '',  false",
+    "ffS,   n1, 123,   '',  false",
+    "ffS,   n2, 123,   '',  false",
+    "Sff,   n2, 123,   '',  false",
+    "fffSS, n1, 12345, '',  false",
+    "ff-,   n1, 123,   '',  false",
+    "Sff,   n1, 123,   '',  true",
+    "fSf,   n2, 123,   '',  true",
+    "fSS,   n1, 123,   '',  true",
+    "SfS,   n2, 123,   '',  true",
+    "f-Sf,  n1, 123,   '',  true",
+    "fbS,   n1, 123,   '',  true",
+    "ff-SS, n1, 12345, '',  true",
+    "ffSf,  n1, 124,   123, false",
+    "f-Sff, n1, 145,   123, true",
+  })
+  void writesWaitOnlyForTheLeaderOrForTheMajority(
+      String states, String leader, String voters, String outgoing, boolean waits) {
+    List<Learner> observers =
+        ids("12345".substring(0, states.length()).replaceAll("[" + voters + outgoing + "]", ""))
+            .stream()
+            .map(id -> new Learner(id, true, null))
+            .toList();
+    node.membership = new Membership(ids(voters), ids(outgoing), observers, List.of());
+    node.leader = new NodeId(leader);
+    setMembers(states);
+    submit(1, LARGE);
+    assertEquals(waits ? 0 : 1, proposed().size() + node.forwards().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Sbfff, n3 MEMORY", "SDfff, n3 MEMORY", "DSfff, n3 DISK_FULL"})
+  void sickLeaderTransfersToAHealthyVoterAfterASecond(String states, String transfer) {
+    node.membership = new Membership(ids("12345"));
+    node.coordinator.start();
+    node.time.advance(3_000);
+    setMembers(states);
+    node.time.advance(800);
+    assertEquals(List.of(), node.transfers);
+    node.time.advance(3_000);
+    assertEquals(List.of(transfer), node.transfers);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SSf", "S-f", "Sbf", "ffS", "DDf"})
+  void leaderStaysIfAnotherWouldNotEndTheWait(String states) {
+    node.membership = THREE;
+    node.coordinator.start();
+    setMembers(states);
+    node.time.advance(4_000);
+    assertEquals(List.of(), node.transfers);
+  }
+
+  @Test
+  void onlyTheTimeInWhichWritesWaitIsCounted() {
+    node.membership = THREE;
+    node.coordinator.start();
+    setMembers("ffS");
+    node.time.advance(2_000);
+    assertEquals(0, node.coordinator.writesHeldNanos());
+    setMembers("fSS");
+    node.time.advance(3_000);
+    setMembers("fff");
+    node.time.advance(2_000);
+    assertEquals(3e9, node.coordinator.writesHeldNanos(), 1e8);
   }
 
   /** A follower of version 0.7.0 holds nothing back. */

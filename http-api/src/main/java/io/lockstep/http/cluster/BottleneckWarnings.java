@@ -58,8 +58,8 @@ final class BottleneckWarnings {
           List.of(
               "The heap of "
                   + member.text()
-                  + " is nearly full, so large writes wait until it has written its snapshot."
-                  + " Give it a larger heap or a faster disk.");
+                  + " is nearly full while it writes a snapshot. It may fall behind, and large writes"
+                  + " wait if the majority needs it. Give it a larger heap or a faster disk.");
     };
   }
 

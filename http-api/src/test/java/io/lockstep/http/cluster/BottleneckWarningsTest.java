@@ -27,7 +27,7 @@ class BottleneckWarningsTest {
   void shortageOfMemoryIsNamedWhileItsReportIsRecent() {
     SnapshotStrain strain = SnapshotStrain.SHORT_OF_MEMORY;
     String warning = BottleneckWarnings.ofSnapshot(N1, strain, 0).getFirst();
-    assertTrue(warning.startsWith("The heap of n1 is nearly full, so large writes wait"));
+    assertTrue(warning.startsWith("The heap of n1 is nearly full while it writes a snapshot"));
     assertEquals(List.of(), BottleneckWarnings.ofSnapshot(N1, strain, 6_000));
   }
 

@@ -240,6 +240,11 @@ final class NodeAssembly {
         "Nodes of a replaced cluster that still try to connect to this cluster",
         coordinator.reports()::predecessorMembers,
         List::size);
+    metrics.counter(
+        "lockstep.writes.held.seconds",
+        "Time in which large writes waited for a member that is short of memory",
+        coordinator::writesHeldNanos,
+        nanos -> nanos / 1e9);
   }
 
   private void bindLockMeters(

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * durably. Later batches wait for it.
  */
 final class Applier<R> {
+  /** How often entries that wait for a snapshot check the heap and the role of the node. */
+  private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final Loop snapshotLoop;
   private final StateMachine<R> stateMachine;
   private final SnapshotStore snapshots;
@@ -39,6 +43,7 @@ final class Applier<R> {
   private final Consumer<Input> report;
   private final int entriesMax;
   private final CoalescedTask nextTurn;
+  private final Loop apply;
 
   private final Queue<Work<R>> arrivals = new ConcurrentLinkedQueue<>();
   private final Queue<Consumer<@Nullable AppliedSnapshot>> captures = new ConcurrentLinkedQueue<>();
@@ -68,6 +73,9 @@ final class Applier<R> {
   private volatile long accessRecorded;
 
   private volatile boolean logStopped;
+
+  /** Whether a turn is scheduled for entries that wait for a snapshot. */
+  private boolean delayed;
 
   private volatile Release release = Release.NONE;
 
@@ -106,7 +114,8 @@ final class Applier<R> {
     this.failure = node.failure();
     this.report = node.report();
     this.entriesMax = parts.nodeOptions().applyEntriesMax();
-    this.nextTurn = new CoalescedTask(parts.loops().apply(), this::turn);
+    this.apply = parts.loops().apply();
+    this.nextTurn = new CoalescedTask(apply, this::turn);
   }
 
   /** Queues committed entries. They are applied after {@link #wakeUp}. */
@@ -196,7 +205,23 @@ final class Applier<R> {
     }
   }
 
+  private void tryAgainLater() {
+    if (!delayed) {
+      delayed = true;
+      apply.executeAfter(
+          DELAY_NANOS,
+          () -> {
+            delayed = false;
+            wakeUp();
+          });
+    }
+  }
+
   private void applyWaiting() throws IOException {
+    if (arrivals.peek() instanceof Batch<R> && taker.delaysEntries()) {
+      tryAgainLater();
+      return;
+    }
     long begin = clock.nanoTime();
     int entries = 0;
     while (entries < entriesMax && arrivals.peek() instanceof Batch<R> batch) {

@@ -13,15 +13,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeptState {
   private final AtomicReference<@Nullable StateSnapshot> state;
+  private volatile boolean writing;
   private long bytes;
 
   KeptState(StateSnapshot state) {
     this.state = new AtomicReference<>(state);
   }
 
-  /** Whether the state is neither written nor abandoned. */
+  /** Whether the state takes memory. After {@link #abandon} it does until its write has ended. */
   boolean isKept() {
-    return state.get() != null;
+    return state.get() != null || writing;
   }
 
   /** Lets go of the state. A write in progress ends at its next chunk. */
@@ -31,14 +32,19 @@ final class KeptState {
 
   /** Writes the state. Called at most once. */
   void writeTo(ChunkSink sink) throws IOException {
-    kept()
-        .writeTo(
-            chunk -> {
-              kept();
-              bytes += chunk.length();
-              sink.put(chunk);
-            });
-    state.set(null);
+    writing = true;
+    try {
+      kept()
+          .writeTo(
+              chunk -> {
+                kept();
+                bytes += chunk.length();
+                sink.put(chunk);
+              });
+    } finally {
+      state.set(null);
+      writing = false;
+    }
   }
 
   long bytesWritten() {

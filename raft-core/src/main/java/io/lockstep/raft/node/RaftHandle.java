@@ -50,7 +50,7 @@ public interface RaftHandle<R> {
 
   /**
    * Whether a snapshot in progress keeps an earlier state, and the heap has little room for further
-   * values. Large writes should then stay out of the log. It ends with the snapshot.
+   * values. On a leader, large writes must then stay out of the log. It ends with the snapshot.
    */
   boolean isShortOfMemory();
 

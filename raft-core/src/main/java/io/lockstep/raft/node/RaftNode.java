@@ -72,6 +72,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
   private volatile int proposalsOpen;
 
   private final PendingCompletions<R> completions = new PendingCompletions<>();
+  private final ApplyLag applyLag = new ApplyLag();
   private final EffectPerformer<R> effects;
   private @Nullable RaftCore core;
   private Room room = Room.AMPLE;
@@ -386,13 +387,18 @@ public final class RaftNode<R> implements RaftHandle<R> {
       if (received == null) {
         return;
       }
-      if (log.isBehind() && MessageQueue.weightBytes(received.message()) > 0) {
+      if (takesNoEntries() && MessageQueue.weightBytes(received.message()) > 0) {
         messages.drop();
       } else {
         step(started, received);
       }
     }
     nextTurn.schedule();
+  }
+
+  /** A follower cannot compact what it has not applied, so those entries would fill its disk. */
+  private boolean takesNoEntries() {
+    return log.isBehind() || (applyLag.isLong() && log.hasAllSegments());
   }
 
   /**
@@ -467,6 +473,8 @@ public final class RaftNode<R> implements RaftHandle<R> {
       completions.clearFlushTimes();
     }
     applier.trust(now.state().mayServe());
+    taker.setLeader(now.isLeader());
+    applyLag.update(now, clock.nanoTime());
     proposalsOpen = completions.openProposals() + completions.committedProposals();
     boolean changed =
         now.role() != before.role()

@@ -40,10 +40,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>When the heap is nearly full</h2>
  *
- * The values that later entries replace stay in memory until the snapshot is written. Entries never
- * wait for that, because renewals are among them. The node reports that it is {@linkplain
- * #isShortOfMemory short of memory}, so that large writes stay out of the log. If entries go on
- * filling the heap, the node abandons the snapshot and tries again.
+ * The values that later entries replace stay in memory until the snapshot is written. The node
+ * reports that it is {@linkplain #isShortOfMemory short of memory}. If entries go on filling the
+ * heap, it abandons the snapshot and tries again. A follower finishes that second attempt: its
+ * entries {@linkplain #delaysEntries wait}, because the others need not hold back writes for it. On
+ * a leader entries never wait, because renewals are among them.
  *
  * <h2>Why a snapshot waits for the hard state</h2>
  *
@@ -120,7 +121,10 @@ final class SnapshotTaker {
   private volatile boolean saving;
   private volatile boolean requested;
 
-  /** Whether writes must wait for the attempt after an abandoned one. Set by the snapshot loop. */
+  /** Written by the raft loop. */
+  private volatile boolean leads;
+
+  /** Whether the next or current attempt follows an abandoned one. Set by the snapshot loop. */
   private volatile boolean asksForRoom;
 
   /** The state of the latest snapshot; null before the first. */
@@ -212,6 +216,15 @@ final class SnapshotTaker {
     takeIfDue();
   }
 
+  void setLeader(boolean isLeader) {
+    leads = isLeader;
+  }
+
+  /** Whether further entries must wait until the kept state is gone. Called on the apply loop. */
+  boolean delaysEntries() {
+    return !leads && overflowsHeap();
+  }
+
   /** As {@link RaftHandle#isShortOfMemory}. */
   boolean isShortOfMemory() {
     return asksForRoom || fillsHeap();
@@ -222,10 +235,14 @@ final class SnapshotTaker {
     return state != null && state.isKept() && heap.isNearlyFull().getAsBoolean();
   }
 
+  private boolean overflowsHeap() {
+    return entryBytes - entryBytesWithRoom > heap.bytesMax() / OVERFLOW_DIVISOR && fillsHeap();
+  }
+
   private void abandonIfHeapOverflows() {
     if (!fillsHeap()) {
       entryBytesWithRoom = entryBytes;
-    } else if (entryBytes - entryBytesWithRoom > heap.bytesMax() / OVERFLOW_DIVISOR) {
+    } else if (overflowsHeap() && (leads || !asksForRoom)) {
       abandon();
     }
   }
@@ -320,8 +337,8 @@ final class SnapshotTaker {
   }
 
   /**
-   * The writes stop before the next attempt begins. If that does not help either, this node is
-   * catching up, or its leader is of version 0.7.0 or earlier. Writes then go on for a long pause.
+   * A leader stops the writes before the next attempt begins. If that does not help either, writes
+   * go on for a long pause.
    */
   private void abandoned(SnapshotMeta meta, AbandonedSnapshotException cause) {
     SnapshotMeta newest = store.newest();

@@ -27,6 +27,9 @@ public final class MemorySnapshots implements SnapshotStore {
   /** The exception that reads throw; null for none. */
   volatile @Nullable IOException damage;
 
+  /** Runs in the middle of {@link #save}, like the wait for a disk. */
+  volatile Runnable afterChunk = () -> {};
+
   public MemorySnapshots() {
     this(done -> {});
   }
@@ -51,7 +54,11 @@ public final class MemorySnapshots implements SnapshotStore {
       throw fails;
     }
     List<Bytes> chunks = new ArrayList<>();
-    state.writeTo(chunks::add);
+    state.writeTo(
+        chunk -> {
+          chunks.add(chunk);
+          afterChunk.run();
+        });
     trace.accept("save " + meta.last().index());
     Stored stored = new Stored(meta, List.copyOf(chunks));
     newest.accumulateAndGet(stored, MemorySnapshots::newer);

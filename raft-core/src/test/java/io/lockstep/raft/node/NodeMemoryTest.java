@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.Effect;
 import io.lockstep.raft.Entry;
+import io.lockstep.raft.EntryId;
 import io.lockstep.raft.EntryKind;
+import io.lockstep.raft.Message;
 import io.lockstep.raft.RaftOptions;
+import io.lockstep.raft.RaftStatus.RoleName;
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.NoSpaceException;
@@ -17,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node whose heap is nearly full while it writes a snapshot. */
+/** A leader or follower whose heap is nearly full while it writes a snapshot. */
 class NodeMemoryTest {
   private static final long RETRY_MILLIS = 200;
 
@@ -28,14 +31,19 @@ class NodeMemoryTest {
     node.raftOptions =
         RaftOptions.LAN.withSnapshots(new SnapshotOptions(3, 1 << 30, 4, 0, 0, RETRY_MILLIS));
     node.shortOfMemory = true;
-    node.start().effectsNow(append(1, 3, 1), new Effect.Apply(entries(1, 3, 1)));
+    node.start().core.role = RoleName.LEADER;
+    node.effectsNow(append(1, 3, 1), new Effect.Apply(entries(1, 3, 1)));
   }
 
   private void apply(long index, int bytes) {
+    commit(index, bytes);
+    assertTrue(node.trace.contains("apply " + index), "this entry must not wait for a snapshot");
+  }
+
+  private void commit(long index, int bytes) {
     List<Entry> entry =
         List.of(new Entry(index, 1, 0, EntryKind.COMMAND, Bytes.wrap(new byte[bytes])));
     node.effectsNow(new Effect.AppendLog(1, entry), new Effect.Apply(entry));
-    assertTrue(node.trace.contains("apply " + index), "an entry never waits for a snapshot");
   }
 
   private void overflow(long index) {
@@ -98,6 +106,87 @@ class NodeMemoryTest {
 
     node.time.passMillis(33 * RETRY_MILLIS);
     assertEquals(List.of("save 5"), saved());
+  }
+
+  /** Leaves a follower in its second attempt, with an overflowing heap and a waiting entry 6. */
+  private void overflowTwiceAsFollower() {
+    node.core.role = RoleName.FOLLOWER;
+    overflow(4);
+    awaitNextAttempt();
+    apply(5, NodeFixture.HEAP_BYTES / 16);
+    commit(6, 100);
+    assertFalse(node.trace.contains("apply 6"));
+  }
+
+  @Test
+  void followerFallsBehindToFinishItsSecondAttempt() {
+    overflowTwiceAsFollower();
+    node.time.passMillis(50);
+    assertEquals(List.of("save 4", "apply 6"), savedAndApplied(6));
+    assertEquals(1, node.node.stats().snapshots().failed());
+  }
+
+  private List<String> savedAndApplied(long index) {
+    return node.trace.stream().filter(step -> step.matches("save 4|apply " + index)).toList();
+  }
+
+  @Test
+  void followerThatBecomesLeaderStopsWaiting() {
+    overflowTwiceAsFollower();
+    node.snapshots.afterChunk =
+        () -> {
+          node.time.passMillis(1_000);
+          assertFalse(node.trace.contains("apply 6"));
+          node.core.role = RoleName.LEADER;
+          node.time.passMillis(50);
+          assertTrue(node.trace.contains("apply 6"));
+          node.snapshots.afterChunk = () -> {};
+        };
+    node.time.passMillis(10);
+    assertEquals(List.of(), node.fatal);
+    assertEquals(List.of("apply 6", "save 4"), savedAndApplied(6));
+  }
+
+  @Test
+  void followerFallsBehindWhileAHungWriteKeepsTheAbandonedState() {
+    node.core.role = RoleName.FOLLOWER;
+    node.snapshots.afterChunk =
+        () -> {
+          apply(4, NodeFixture.HEAP_BYTES / 16);
+          commit(5, 100);
+          node.time.passMillis(60_000);
+          node.trace.add("repaired");
+        };
+    node.time.passMillis(10);
+    node.time.passMillis(50);
+    assertEquals(List.of(), node.fatal);
+    assertTrue(node.trace.contains("repaired"));
+    assertTrue(node.trace.indexOf("apply 5") > node.trace.indexOf("repaired"));
+  }
+
+  @Test
+  void followerThatStaysBehindRefusesEntriesOnceItsLogHasAllSegments() {
+    node.core.role = RoleName.FOLLOWER;
+    node.core.commitIndex = 9;
+    node.time.passMillis(6_000);
+    assertTrue(acceptsEntries());
+
+    node.log.segments = 4;
+    node.effects(append(4, 4, 1));
+    assertFalse(acceptsEntries());
+
+    node.core.appliedIndex = 9;
+    node.core.commitIndex = 10;
+    node.time.passMillis(4_000);
+    assertTrue(acceptsEntries());
+  }
+
+  private boolean acceptsEntries() {
+    long before = node.node.stats().messagesDropped();
+    node.node.receive(
+        NodeFixture.PEER, new Message.Append(1, EntryId.NONE, entries(1, 1, 1), 0, 0));
+    node.time.passMillis(1);
+    return node.node.stats().messagesDropped() == before;
   }
 
   @Test

@@ -23,6 +23,8 @@ final class ScriptedCore extends RaftCore {
   final RecoveredLog recoveredLog;
   RoleName role = RoleName.FOLLOWER;
   long term = 1;
+  long commitIndex;
+  long appliedIndex;
 
   /** The time of the current step. */
   long nowNanos;
@@ -69,8 +71,8 @@ final class ScriptedCore extends RaftCore {
         1,
         EntryId.NONE,
         0,
-        0,
-        0,
+        commitIndex,
+        appliedIndex,
         0,
         0,
         0,

@@ -1,0 +1,68 @@
+package io.lockstep.service;
+
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.TransferCause;
+import io.lockstep.raft.spi.LogStore.Room;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transfers the leadership if this node keeps writes out of the log for lack of disk space or
+ * memory, and a majority of the voters lacks neither. Owned by the service loop.
+ */
+final class LeaderHealth {
+  /** A shorter shortage is not worth a transfer, and the others may be about to report one too. */
+  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A transfer that fails stops all writes for an election timeout, so attempts are rare. */
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final CoordinatorParts parts;
+  private final MemberReports reports;
+  private long dueNanos;
+
+  LeaderHealth(CoordinatorParts parts, MemberReports reports) {
+    this.parts = parts;
+    this.reports = reports;
+    this.dueNanos = parts.clock().nanoTime() + WAIT_NANOS;
+  }
+
+  /** Called periodically. */
+  void check(RaftStatus status, long nowNanos) {
+    TransferCause cause = status.isLeader() ? shortage() : null;
+    NodeId successor = cause == null ? null : successor(status.membership().voters());
+    if (cause == null || successor == null) {
+      dueNanos = nowNanos + WAIT_NANOS;
+    } else if (nowNanos - dueNanos >= 0) {
+      dueNanos = nowNanos + RETRY_NANOS;
+      parts.raft().transferLeadership(successor, cause);
+    }
+  }
+
+  private @Nullable TransferCause shortage() {
+    if (parts.raft().room() != Room.AMPLE) {
+      return TransferCause.DISK_FULL;
+    }
+    return parts.raft().isShortOfMemory() ? TransferCause.MEMORY : null;
+  }
+
+  /** The healthy voter with the newest state; null if the healthy voters have no majority. */
+  private @Nullable NodeId successor(List<NodeId> voters) {
+    Map<NodeId, Long> staleness = new TreeMap<>();
+    for (NodeId voter : voters) {
+      MemberReports.Known known =
+          reports.strainOf(voter) == SnapshotStrain.NONE ? reports.of(voter) : null;
+      if (known != null && !known.report().diskShort()) {
+        staleness.put(voter, known.report().stalenessMillis());
+      }
+    }
+    return staleness.size() <= voters.size() / 2
+        ? null
+        : Collections.min(staleness.entrySet(), Map.Entry.comparingByValue()).getKey();
+  }
+}
