@@ -125,8 +125,11 @@ class DocumentedCommandsTest {
     for (String line : read(page).lines().toList()) {
       if (line.startsWith("```")) {
         inShellBlock = line.equals("```sh");
-      } else if (inShellBlock && line.startsWith(EXPECTED)) {
-        steps.getLast().expected().add(line.substring(EXPECTED.length()));
+      } else if (inShellBlock && line.stripLeading().startsWith(EXPECTED)) {
+        steps.getLast().expected().add(line.stripLeading().substring(EXPECTED.length()));
+      } else if (inShellBlock && (line.startsWith(" ") || line.equals("fi"))) {
+        Step open = steps.removeLast();
+        steps.add(new Step(open.command() + "\n" + line, open.expected()));
       } else if (inShellBlock && !line.isBlank()) {
         steps.add(new Step(line, new ArrayList<>()));
       }

@@ -43,8 +43,9 @@ class DocumentedCommandLineIT {
    * @param expected fragments that its output must hold
    */
   private record Step(String command, List<String> expected) {
-    boolean hasOpenHereDocument() {
-      return command.contains("<< 'END'") && !command.endsWith("\nEND");
+    boolean continuesWith(String line) {
+      boolean inHereDocument = command.contains("<< 'END'") && !command.endsWith("\nEND");
+      return inHereDocument || line.startsWith(" ") || line.equals("fi");
     }
   }
 
@@ -224,11 +225,11 @@ class DocumentedCommandLineIT {
     for (String line : page.lines().toList()) {
       if (line.startsWith("```")) {
         inside = line.equals("```bash");
-      } else if (inside && !steps.isEmpty() && steps.getLast().hasOpenHereDocument()) {
+      } else if (inside && line.stripLeading().startsWith(EXPECTED)) {
+        steps.getLast().expected().add(line.stripLeading().substring(EXPECTED.length()));
+      } else if (inside && !steps.isEmpty() && steps.getLast().continuesWith(line)) {
         Step open = steps.removeLast();
         steps.add(new Step(open.command() + "\n" + line, open.expected()));
-      } else if (inside && line.startsWith(EXPECTED)) {
-        steps.getLast().expected().add(line.substring(EXPECTED.length()));
       } else if (inside && !line.isBlank()) {
         steps.add(new Step(line, new ArrayList<>()));
       }
