@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeylessRequests {
   private static final List<String> VERBS = List.of("renew", "release", "resign", "done");
+  private static final List<String> DELETES_THAT_READ =
+      List.of("/v1/cluster/", "/v1/tree/nodes", "/v1/tree/subtrees");
 
   private KeylessRequests() {}
 
@@ -21,7 +23,7 @@ final class KeylessRequests {
     }
     return switch (exchange.method()) {
       case "GET", "HEAD" -> path.equals("/v1/cluster") || path.equals("/v1/diagnostics");
-      case "DELETE" -> !path.startsWith("/v1/cluster/");
+      case "DELETE" -> DELETES_THAT_READ.stream().noneMatch(path::startsWith);
       case "POST" -> path.startsWith("/v1/touch") || hasVerb(path, exchange.target().rawQuery());
       default -> false;
     };

@@ -304,6 +304,11 @@ public final class Coordinator {
     return view().isUnloaded();
   }
 
+  /** Whether the cluster is new, and this node is about to apply its level and quota. */
+  public boolean isSettingUp() {
+    return housekeeping.isSettingUp();
+  }
+
   /** Whether this node may serve data after its start. */
   public RecoveryStatus recovery() {
     return parts.raft().recovery();

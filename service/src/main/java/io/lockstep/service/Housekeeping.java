@@ -32,6 +32,9 @@ final class Housekeeping {
    */
   private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /** How long a silent member of a new cluster delays the readiness of the others. */
+  private static final long READINESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final long SUBMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** More than the second between the empty entries of an idle leader. */
@@ -56,6 +59,11 @@ final class Housekeeping {
   /** The last time at which this node was not the leader. */
   private long leaderSinceNanos;
 
+  /** The last time at which this node knew no leader. */
+  private long leaderKnownSinceNanos;
+
+  private volatile boolean awaitsSetup = true;
+
   Housekeeping(
       CoordinatorParts parts,
       CoordinatorOptions options,
@@ -79,6 +87,7 @@ final class Housekeeping {
     this.leaderContact = new LeaderContact(parts);
     this.progress = new CommitProgress(options.stallMillisMax());
     this.leaderSinceNanos = parts.clock().nanoTime();
+    this.leaderKnownSinceNanos = leaderSinceNanos;
     this.compactions = new CompactionSchedule(leaderSinceNanos);
     this.placement = new LeaderPlacement(parts.self(), this::reportIfConnected);
   }
@@ -92,6 +101,21 @@ final class Housekeeping {
   /** See {@link LeaderContact#isLost}. */
   boolean hasLostLeader() {
     return leaderContact.isLost();
+  }
+
+  /** See {@link Coordinator#isSettingUp}. Callable from any thread. */
+  boolean isSettingUp() {
+    return awaitsSetup && isNew(parts.views().get());
+  }
+
+  /** A node is ready without the setup if a member keeps the cluster at the first level. */
+  private void limitWaitForSetup(RaftStatus status, long now) {
+    if (status.leader() == null) {
+      leaderKnownSinceNanos = now;
+    } else if (isSettingUp()) {
+      awaitsSetup =
+          now - leaderKnownSinceNanos < READINESS_NANOS && !memberReports.hasEarlierProgram();
+    }
   }
 
   private void run() {
@@ -111,6 +135,7 @@ final class Housekeeping {
     if (!status.isLeader()) {
       leaderSinceNanos = now;
     }
+    limitWaitForSetup(status, now);
     KvView view = parts.views().get();
     compactions.recordQuota(view);
     placeLeader(status, view, now);

@@ -229,6 +229,11 @@ public final class MemberReports {
         .toList();
   }
 
+  /** Whether a member has reported that it does not support the newest level. */
+  boolean hasEarlierProgram() {
+    return received.values().stream().anyMatch(last -> last.report().levelMax() < Level.NEWEST);
+  }
+
   /** The newest level that all members support, according to their reports. */
   public int levelOfAll() {
     int level = Level.NEWEST;

@@ -4,6 +4,7 @@ import static io.lockstep.service.CoordinatorFixture.OTHER;
 import static io.lockstep.service.CoordinatorFixture.SELF;
 import static io.lockstep.service.CoordinatorFixture.THIRD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -62,6 +63,49 @@ class ClusterLevelTest {
     report(THIRD, Level.NEWEST);
     node.time.advance(1_000);
     assertTrue(node.proposed.isEmpty());
+  }
+
+  @Test
+  void setupEndsWhenTheLevelAndTheQuotaAreApplied() {
+    startNewCluster();
+    report(OTHER, Level.NEWEST);
+    report(THIRD, Level.NEWEST);
+    for (int command = 0; command < 2; command++) {
+      node.time.advance(100);
+      assertTrue(node.coordinator.isSettingUp());
+      node.commit();
+    }
+    assertFalse(node.coordinator.isSettingUp());
+    assertEquals(Level.NEWEST, node.states.view().level());
+  }
+
+  @Test
+  void upgradedClusterAtALowerLevelWaitsForNoSetup() {
+    node.applyElsewhere(new Command.FirstQuota(QUOTA_BYTES));
+    assertFalse(node.coordinator.isSettingUp());
+  }
+
+  @Test
+  void memberWithAnEarlierProgramEndsTheWaitForTheSetupForGood() {
+    startNewCluster();
+    report(OTHER, Level.NEWEST - 1);
+    node.time.advance(20);
+    assertFalse(node.coordinator.isSettingUp());
+    report(OTHER, Level.NEWEST);
+    node.time.advance(20);
+    assertFalse(node.coordinator.isSettingUp());
+  }
+
+  @Test
+  void silentMemberDelaysReadinessForTenSecondsAfterTheElection() {
+    node.leader = null;
+    startNewCluster();
+    node.time.advance(60_000);
+    node.leader = OTHER;
+    node.time.advance(9_900);
+    assertTrue(node.coordinator.isSettingUp());
+    node.time.advance(200);
+    assertFalse(node.coordinator.isSettingUp());
   }
 
   private void startNewCluster() {

@@ -282,7 +282,7 @@ class MemoryPressureTest {
     node.time.advance(3_000);
     setMembers("fff");
     node.time.advance(2_000);
-    assertEquals(3e9, node.coordinator.writesHeldNanos(), 1e8);
+    assertEquals(3, node.coordinator.writesHeldNanos() / 1e9, 0.1);
   }
 
   /** A follower of version 0.7.0 holds nothing back. */

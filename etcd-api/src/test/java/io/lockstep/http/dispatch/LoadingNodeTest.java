@@ -101,6 +101,16 @@ class LoadingNodeTest {
   }
 
   @Test
+  void deleteOfAZnodeIsUnavailableBecauseItReadsTheTree() throws IOException {
+    endLoad = node.beginLoad();
+    for (String target : List.of("nodes/x", "subtrees/x?preview_revision=1")) {
+      RawHttpClient.Response response = client.delete("/v1/tree/" + target, SOON);
+      assertTrue(isRefusal(response), target + ": " + response.text());
+    }
+    assertFalse(isRefusal(client.delete("/v1/tree/sessions/0x1", SOON)));
+  }
+
+  @Test
   void watchFromAKeptRevisionGetsNoGap() throws IOException {
     String watches = "{\"watches\":[{\"id\":\"w\",\"key\":\"a\",\"from\":2}]}";
     endLoad = node.beginLoad();

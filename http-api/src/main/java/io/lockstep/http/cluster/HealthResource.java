@@ -99,6 +99,9 @@ public final class HealthResource {
   }
 
   private Check applied(long lag) {
+    if (coordinator.isSettingUp()) {
+      return new Check("applied", false, "waits for the level and the quota of the cluster");
+    }
     return coordinator.isLoading()
         ? new Check("applied", false, RecoveryProblem.LOADING)
         : new Check(

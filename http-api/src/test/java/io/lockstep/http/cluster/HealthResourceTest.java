@@ -13,6 +13,7 @@ import io.lockstep.http.fixture.TestProtocols;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.kv.command.Level;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.raft.spi.LogStore.Room;
@@ -38,6 +39,23 @@ class HealthResourceTest {
   private static void assertCheck(boolean ok, String detail, JsonNode check) {
     assertEquals(ok, check.get("ok").asBoolean(), check.toString());
     assertTrue(check.get("detail").asText().startsWith(detail), check.toString());
+  }
+
+  @Test
+  void newClusterIsReadyOnlyWithItsLevel() throws IOException {
+    List<NodeId> ids = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
+    TestNetwork network = new TestNetwork();
+    HttpOptions options = HttpOptions.listen("127.0.0.1", 0);
+    try (HttpTestNode first = new HttpTestNode(ids.get(0), ids, network, options).start();
+        HttpTestNode _ = new HttpTestNode(ids.get(1), ids, network, options).start()) {
+      RawHttpClient http = first.client();
+      Waiting.until("a leader confirms the state", () -> first.coordinator.local().isConfirmed());
+      assertCheck(false, "waits for the level", check(http, "applied"));
+      try (HttpTestNode _ = new HttpTestNode(ids.get(2), ids, network, options).start()) {
+        Waiting.until("the node is ready", () -> http.get("/readyz").status() == 200);
+        assertEquals(Level.NEWEST, first.coordinator.view().level());
+      }
+    }
   }
 
   @Test

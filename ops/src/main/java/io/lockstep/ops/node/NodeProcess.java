@@ -144,7 +144,9 @@ public final class NodeProcess {
   /** Waits, without a timeout, until a majority of the voters confirms a read. */
   private void awaitReady(RunningNode parts) throws StartupException, InterruptedException {
     CountDownLatch ready = new CountDownLatch(1);
-    ReadinessProbe probe = new ReadinessProbe(parts.raft(), parts.loops().service(), ready);
+    ReadinessProbe probe =
+        new ReadinessProbe(
+            parts.raft(), parts.coordinator()::isSettingUp, parts.loops().service(), ready);
     probe.begin();
     while (!ready.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       checkMembership(parts);

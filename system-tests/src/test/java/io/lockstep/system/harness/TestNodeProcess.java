@@ -1,7 +1,5 @@
 package io.lockstep.system.harness;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lockstep.ops.node.Curl;
 import io.lockstep.ops.stall.Stalls;
 import io.lockstep.system.harness.hosts.NetworkHost;
 import io.lockstep.testing.LoggedErrors;
@@ -275,20 +273,6 @@ public final class TestNodeProcess {
     endKnown |= !alive();
     awaitedOwnEnd |= !alive();
     return alive();
-  }
-
-  /**
-   * Waits until the node has applied the level of a new cluster. The node is ready a moment before
-   * that, and until then refuses a session of ZooKeeper's protocol.
-   */
-  public void awaitRaisedLevel() {
-    Program.until(
-        "the level of the new cluster",
-        () -> {
-          String response = Curl.administrate(data, "GET", "/v1/cluster", "");
-          String body = response.substring(0, response.lastIndexOf(' '));
-          return new ObjectMapper().readTree(body).path("level").asInt() > 1;
-        });
   }
 
   private boolean isReady() {

@@ -95,7 +95,6 @@ class LargeZnodesIT {
 
   /** Creates the nodes, and then overwrites them in turn. Returns the number of the next write. */
   private static int write(TestNodeProcess node, int first, int count) throws IOException {
-    node.awaitRaisedLevel();
     try (RawSession session = RawSession.open(node.zookeeperPort())) {
       for (int i = first; i < first + count; i++) {
         String path = "/n" + i % NODES;

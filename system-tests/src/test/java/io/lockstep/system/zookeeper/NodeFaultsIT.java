@@ -55,7 +55,6 @@ class NodeFaultsIT {
     cluster = FaultyCluster.of(3, directory, 1);
     cluster.prepareEach(TestNodeProcess::withZooKeeper);
     cluster.start();
-    cluster.nodes.forEach(TestNodeProcess::awaitRaisedLevel);
   }
 
   @AfterEach

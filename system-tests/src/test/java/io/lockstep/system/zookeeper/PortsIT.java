@@ -72,7 +72,6 @@ class PortsIT {
               "LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT.replaceFirst("-Xmx\\S+", "-Xmx1g"));
     }
     cluster.startAll();
-    cluster.nodes.forEach(TestNodeProcess::awaitRaisedLevel);
     administer("POST", "/v1/cluster/limits", "{\"quota_bytes\":500000000}");
     administer("PUT", "/v1/users/boss", "{\"roles\":[\"root\"],\"password\":\"b\"}");
   }

@@ -89,7 +89,6 @@ class SaslIT {
               TestJvmOptions.TEXT + " -Djava.security.krb5.conf=" + kdc.config);
     }
     cluster.startAll();
-    cluster.nodes.forEach(TestNodeProcess::awaitRaisedLevel);
   }
 
   private static ZooKeeperProcess real(String modules, String... more) throws IOException {

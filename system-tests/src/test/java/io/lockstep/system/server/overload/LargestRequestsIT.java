@@ -71,7 +71,6 @@ class LargestRequestsIT {
     try (CheckedCluster cluster = new CheckedCluster(directory)) {
       cluster.founder.withZooKeeper().environment("LOCKSTEP_HEAP", "1g");
       cluster.local.startAll();
-      cluster.founder.awaitRaisedLevel();
       new LargestTreeRequests(cluster).sendAll();
     }
   }
@@ -81,7 +80,6 @@ class LargestRequestsIT {
     try (CheckedCluster cluster = new CheckedCluster(directory)) {
       cluster.founder.withZooKeeper().environment("LOCKSTEP_HEAP", "1g");
       cluster.local.startAll();
-      cluster.founder.awaitRaisedLevel();
       new LargestTreeRoutes(cluster).sendAll();
     }
   }
@@ -95,7 +93,6 @@ class LargestRequestsIT {
           .argument("--zookeeper-request-max", "16MB")
           .environment("LOCKSTEP_HEAP", "1g");
       cluster.local.startAll();
-      cluster.founder.awaitRaisedLevel();
       new LargestTreeRoutes(cluster).sendNodeOf(16 << 20);
     }
   }
@@ -109,7 +106,6 @@ class LargestRequestsIT {
           .withZooKeeper()
           .environment("LOCKSTEP_HEAP", StalledTreeClients.HEAP_MIB + "m");
       cluster.local.startAll();
-      cluster.founder.awaitRaisedLevel();
       new StalledTreeClients(cluster).sendAll();
     }
   }
