@@ -3,6 +3,7 @@ package io.lockstep.raft.sim;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.sim.check.RaftInvariants;
 import io.lockstep.raft.spi.ChunkSource;
+import io.lockstep.raft.spi.Heap;
 import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
@@ -18,14 +19,22 @@ final class ObservedMachine<R> implements StateMachine<R> {
   private final RaftInvariants invariants;
   private final int node;
   private final boolean compares;
+  private final Heap heap;
   private long applied;
 
   /** Wraps {@code machine}. If {@code compares} is set, also compares the states of the nodes. */
-  ObservedMachine(StateMachine<R> machine, RaftInvariants invariants, int node, boolean compares) {
+  ObservedMachine(
+      StateMachine<R> machine, RaftInvariants invariants, int node, boolean compares, Heap heap) {
     this.machine = machine;
     this.invariants = invariants;
     this.node = node;
     this.compares = compares;
+    this.heap = heap;
+  }
+
+  @Override
+  public Heap heap() {
+    return heap;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.lockstep.raft.sim;
 
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.sim.check.Violation;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -35,6 +36,26 @@ public final class ScriptedCluster<R> implements AutoCloseable {
   /** Limits each direction of each link. */
   public void bandwidth(long bytesPerSecond) {
     cluster.network().bandwidth(bytesPerSecond);
+  }
+
+  /** Limits each direction of the links of one node. */
+  public void bandwidth(SimNode<R> node, long bytesPerSecond) {
+    cluster.network().bandwidth(node.index(), bytesPerSecond);
+  }
+
+  /** Sets whether the disk of the node has no space for a further log segment. */
+  public void fullDisk(SimNode<R> node, boolean isFull) {
+    node.disk().full(isFull);
+  }
+
+  /** Sets whether the heap of the node, of 16 MiB, is nearly full whenever it keeps a snapshot. */
+  public void smallHeap(SimNode<R> node, boolean isSmall) {
+    node.hasSmallHeap = isSmall;
+  }
+
+  /** Keeps the node from writing a snapshot for this time, as a large state does. */
+  public void delaySnapshots(SimNode<R> node, long nanos) {
+    Objects.requireNonNull(node.loops()).snapshots().stallUntil(simulation.now() + nanos);
   }
 
   /** Adds a constant time to the round trip of each link. */

@@ -93,6 +93,14 @@ final class SimNetwork {
     }
   }
 
+  /** Limits each direction of the links of one node. */
+  void bandwidth(int node, long bytesPerSecond) {
+    for (int other = 0; other < size(); other++) {
+      links[node][other].bandwidth.limit(bytesPerSecond);
+      links[other][node].bandwidth.limit(bytesPerSecond);
+    }
+  }
+
   /** Adds a constant time to each one-way delay. */
   void distance(long nanos) {
     distanceNanos = nanos;

@@ -16,6 +16,7 @@ import io.lockstep.raft.node.NodeListener;
 import io.lockstep.raft.node.NodeParts;
 import io.lockstep.raft.node.PeerRepairPolicy;
 import io.lockstep.raft.node.RaftNode;
+import io.lockstep.raft.spi.Heap;
 import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.spi.RepairStore;
@@ -59,6 +60,7 @@ public final class SimNode<R> {
   private boolean retryScheduled;
   private boolean keptDown;
   private @Nullable Life<R> life;
+  boolean hasSmallHeap;
 
   SimNode(SimCluster<R> cluster, int index, NodeId id) {
     this.cluster = cluster;
@@ -287,7 +289,8 @@ public final class SimNode<R> {
                 cluster.bug().stateMachine(service.stateMachine(), index),
                 cluster.invariants(),
                 index,
-                cluster.comparesStates()),
+                cluster.comparesStates(),
+                new Heap(16 << 20, () -> hasSmallHeap)),
             new NodeParts.Loops(loops.raft, loops.log, loops.apply, loops.snapshots),
             clock,
             lives,

@@ -123,8 +123,12 @@ final class HoldersRun implements AutoCloseable {
 
   /** Kills a node. The sessions at that node no longer count as healthy. */
   void kill(SimNode<AppliedResult> node) {
-    sessions.removeIf(session -> session.port.node == node);
+    ignoreSessionsAt(node);
     script.kill(node);
+  }
+
+  void ignoreSessionsAt(SimNode<AppliedResult> node) {
+    sessions.removeIf(session -> session.port.node == node);
   }
 
   /**
@@ -140,6 +144,7 @@ final class HoldersRun implements AutoCloseable {
     script.bandwidth(Long.MAX_VALUE);
     for (SimNode<AppliedResult> node : system.cluster.nodes()) {
       script.diskLatency(node, 0);
+      script.fullDisk(node, false);
       script.start(node);
     }
     script.runFor(AFTERMATH_NANOS);
