@@ -188,29 +188,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- The releases before 0.6.0 implement an interface that Vert.x has changed since. -->
-          <execution>
-            <id>released-libraries</id>
-            <phase>process-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-core</artifactId>
-                  <version>5.0.12</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-core-logging</artifactId>
-                  <version>5.0.12</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/released-libraries</outputDirectory>
-            </configuration>
-          </execution>
           <!-- For the commands in src/test/resources/released/README.md. -->
           <execution>
             <id>test-classpath</id>

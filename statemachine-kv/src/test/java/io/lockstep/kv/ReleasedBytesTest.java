@@ -37,7 +37,8 @@ class ReleasedBytesTest {
         "fourth-requests.txt",
         "fifth-requests.txt",
         "sixth-requests.txt",
-        "seventh-requests.txt"
+        "seventh-requests.txt",
+        "eighth-requests.txt"
       })
   void requestsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> RequestCodec.encode(RequestCodec.decode(bytes)));
@@ -51,7 +52,8 @@ class ReleasedBytesTest {
         "third-results.txt",
         "fourth-results.txt",
         "fifth-results.txt",
-        "sixth-results.txt"
+        "sixth-results.txt",
+        "eighth-results.txt"
       })
   void resultsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> ResultCodec.encode(ResultCodec.decode(bytes)));

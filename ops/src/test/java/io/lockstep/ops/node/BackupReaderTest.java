@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,18 +23,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Backups as scripts and failed downloads leave them. Each script turns the file b into f. */
 class BackupReaderTest {
   private static final Path BACKUP =
-      Path.of("../system-tests/src/test/resources/released/first/state.backup");
+      Path.of("../system-tests/src/test/resources/released/first/state.backup.gz");
 
   @TempDir Path directory;
 
+  private static byte[] backup() throws IOException {
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(BACKUP))) {
+      return in.readAllBytes();
+    }
+  }
+
   private Process start(String script) throws Exception {
-    Files.copy(BACKUP, directory.resolve("b"));
+    Files.write(directory.resolve("b"), backup());
     return new ProcessBuilder("bash", "-ec", script).directory(directory.toFile()).start();
   }
 
   private void assertRestores(Path file) throws Exception {
+    Path original = Files.write(directory.resolve("original"), backup());
     assertEquals(
-        BackupReader.read(BACKUP).state().digest(), BackupReader.read(file).state().digest());
+        BackupReader.read(original).state().digest(), BackupReader.read(file).state().digest());
   }
 
   @ParameterizedTest
@@ -43,7 +53,7 @@ class BackupReaderTest {
 
   @Test
   void backupWithThePaddingOfEtcdctlIsRead() throws Exception {
-    byte[] backup = Files.readAllBytes(BACKUP);
+    byte[] backup = backup();
     byte[] padded = Arrays.copyOf(backup, Math.ceilDiv(backup.length, 512) * 512);
     Path file = Files.write(directory.resolve("f"), padded);
     Files.write(file, MessageDigest.getInstance("SHA-256").digest(padded), APPEND);

@@ -7,10 +7,8 @@ import io.lockstep.system.clients.cli.CliRun;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.upgrade.Release;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
@@ -66,12 +64,8 @@ class PlantedWriteSkewIT {
     }
   }
 
-  /** The command for a release, with the present program behind these classes. */
-  private static ProcessBuilder withClasses(Path classes, List<String> arguments)
-      throws IOException {
-    ProcessBuilder process = Release.SIXTH.command(arguments);
-    List<String> command = new ArrayList<>(process.command());
-    command.set(command.indexOf("-cp") + 1, classes + ":../ops/target/lockstep/lib/*");
-    return process.command(command);
+  /** The present program behind these classes. */
+  private static ProcessBuilder withClasses(Path classes, List<String> arguments) {
+    return Release.serverCommand(classes + ":../ops/target/lockstep/lib/*", arguments);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.Program;
+import io.lockstep.system.upgrade.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,6 +33,11 @@ final class Chart {
         mkdir examples; cp -r "$TOP/examples/kubernetes" examples
         """);
     return user;
+  }
+
+  /** Returns the file of a released chart, as a word for the shell. */
+  static String of(Release release) {
+    return "'" + release.chart() + "'";
   }
 
   /** Returns the only code block of the page that contains this text, for the packed chart. */

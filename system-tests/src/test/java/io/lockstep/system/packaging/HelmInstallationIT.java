@@ -12,11 +12,15 @@ import io.lockstep.system.etcd.ControlPlane;
 import io.lockstep.system.harness.EtcdServer;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.Tools;
+import io.lockstep.system.upgrade.Release;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
@@ -44,7 +48,6 @@ class HelmInstallationIT {
       "kubectl get secrets --field-selector type=Opaque -o jsonpath='{.items[*].data}'";
   private static final String SELECTORS =
       "kubectl get statefulsets,services,pdb -o jsonpath='{.items[*].spec.selector}'";
-  private static final String RELEASED = "\"$FIXTURES/lockstep-chart-0.5.0.tgz\"";
   private static final String RESTART = "examples/kubernetes/restart.sh";
   private static final String AWAIT_READY =
       "kubectl wait statefulset -l app=lockstep --for=jsonpath={.status.readyReplicas}=1"
@@ -199,7 +202,7 @@ class HelmInstallationIT {
   void releasedChartUpgradesWithItsVolumesSecretsAndSelectors() throws Exception {
     useNamespace("released");
     run(block("certs ca").replaceFirst("\\{,\\.NAMESPACE.*", "") + "lockstep certs user client");
-    run("helm install lockstep " + RELEASED + "; " + AWAIT_READY);
+    run("helm install lockstep " + Chart.of(Release.FIFTH) + "; " + AWAIT_READY);
     run("lockstep kv put color blue");
     restartAfterAllMembersCrash();
     String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
@@ -225,12 +228,16 @@ class HelmInstallationIT {
     awaitAdvertised("lockstep-n1-0.lockstep-peers");
   }
 
+  static Set<Release> releasesFromTheSixthOn() {
+    return EnumSet.range(Release.SIXTH, Release.LAST);
+  }
+
   /** From 0.6.0 on, a job of the chart creates the certificates. */
   @ParameterizedTest
-  @ValueSource(strings = {"0.6.0", "0.7.0"})
-  void releasedChartUpgradesWithTheCertificatesThatItCreated(String version) throws Exception {
-    useNamespace("created-" + version.replace('.', '-'));
-    run("helm install lockstep \"$FIXTURES/lockstep-chart-" + version + ".tgz\"; " + AWAIT_READY);
+  @MethodSource("releasesFromTheSixthOn")
+  void releasedChartUpgradesWithTheCertificatesThatItCreated(Release release) throws Exception {
+    useNamespace("created-" + release.name().toLowerCase(Locale.ROOT));
+    run("helm install lockstep " + Chart.of(release) + "; " + AWAIT_READY);
     run(block("mkdir -m 700") + "lockstep kv put color blue");
     String cluster = awaitVoters(3);
     String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
@@ -264,7 +271,7 @@ class HelmInstallationIT {
   void dependencyOnTheReleasedChartKeepsItsName() throws Exception {
     useNamespace("dependency");
     pods.leavePending(pod -> true);
-    run(Chart.parent(RELEASED) + "helm install shop shop");
+    run(Chart.parent(Chart.of(Release.FIFTH)) + "helm install shop shop");
     String before = run(SELECTORS);
     run(Chart.parent("lockstep-chart-*.tgz") + "helm upgrade shop shop");
     assertTrue(run("helm template shop shop").contains("name: shop-n1\n"));

@@ -9,6 +9,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A release restores a backup with a label, and its own backups mix with those that have one. */
+@InGroup(Group.OLDER_RELEASES)
 class BackupLabelIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.system.clients.cli.CliRun;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code backup run} takes backups of a cluster that has no record of schedules. */
+@InGroup(Group.OLDER_RELEASES)
 class BackupRunOnReleaseIT {
   private static final String DONE = "This period has its backup already.\n";
 

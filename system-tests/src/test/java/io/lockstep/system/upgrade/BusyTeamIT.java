@@ -7,6 +7,8 @@ import io.lockstep.system.clients.cli.CliRun;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A team with a quota writes as fast after the upgrade from the third release as before it. */
+@InGroup(Group.OLDER_RELEASES)
 class BusyTeamIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

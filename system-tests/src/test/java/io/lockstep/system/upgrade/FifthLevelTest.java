@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** As {@link FourthLevelTest}, for the fifth release and level. */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class FifthLevelTest {
+class FifthLevelTest extends LevelComparison {
   @Test
   void commandsOfShardsHaveTheSameResultAsInTheFifthRelease() throws IOException {
     compare(
@@ -58,14 +58,14 @@ class FifthLevelTest {
     compare(Profile.CLIENTS, "KeysChanged", "LockGranted", "Reverted", "HISTORY_BYTES");
   }
 
-  private static void compare(Profile profile, String... needed) throws IOException {
-    Set<String> results = LogsWithQuotas.compareRandomLogs(Release.FIFTH, profile);
+  private void compare(Profile profile, String... needed) throws IOException {
+    Set<String> results = LogsWithQuotas.compareRandomLogs(program(), Level.FIFTH, profile);
     assertTrue(results.containsAll(List.of(needed)), results::toString);
   }
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheFifthRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(Release.FIFTH);
+    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.FIFTH);
   }
 
   @Test
@@ -103,8 +103,9 @@ class FifthLevelTest {
     assertInstanceOf(Failure.QuotaExceeded.class, pair.apply(request(open)));
   }
 
-  private static ReplicaPair pairAtFifthLevel() throws IOException {
-    ReplicaPair pair = new ReplicaPair(Release.FIFTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
+  private ReplicaPair pairAtFifthLevel() throws IOException {
+    ReplicaPair pair =
+        new ReplicaPair(program(), Level.FIFTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
     pair.raise(Level.FIFTH);
     return pair;
   }

@@ -1,5 +1,6 @@
 package io.lockstep.system.upgrade;
 
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class FirstLevelTest {
+class FirstLevelTest extends LevelComparison {
   private static final long FIRST_SEED = Long.getLong("level.seed", 1);
   private static final long SEEDS = Long.getLong("level.seeds", 1);
   private static final int ENTRIES = 1_000;
@@ -36,9 +37,9 @@ class FirstLevelTest {
     run(Profile.LOCKS);
   }
 
-  private static void run(Profile profile) throws IOException {
+  private void run(Profile profile) throws IOException {
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      ReplicaPair pair = new ReplicaPair(Release.FIRST, seed, profile);
+      ReplicaPair pair = new ReplicaPair(program(), Level.FIRST, seed, profile);
       for (int i = 0; i < ENTRIES; i++) {
         pair.applyRandom(UnaryOperator.identity());
       }

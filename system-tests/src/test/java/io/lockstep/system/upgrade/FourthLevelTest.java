@@ -35,14 +35,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class FourthLevelTest {
+class FourthLevelTest extends LevelComparison {
   /** Enough for the replicas to exchange a snapshot. */
   private static final int LAST_ENTRIES = 250;
 
   @Test
   void everyCommandHasTheSameResultAsInTheFourthRelease() throws IOException {
     assertOccur(
-        LogsWithQuotas.compareRandomLogs(Release.FOURTH, Profile.EVERYTHING.withShards()),
+        LogsWithQuotas.compareRandomLogs(program(), Level.FOURTH, Profile.EVERYTHING.withShards()),
         "Forbidden",
         "GroupJoined",
         "ShardsReleased",
@@ -55,7 +55,7 @@ class FourthLevelTest {
   @Test
   void commandsOfClientsHaveTheSameResultAsInTheFourthRelease() throws IOException {
     assertOccur(
-        LogsWithQuotas.compareRandomLogs(Release.FOURTH, Profile.CLIENTS),
+        LogsWithQuotas.compareRandomLogs(program(), Level.FOURTH, Profile.CLIENTS),
         "KeysChanged",
         "LockGranted",
         "RequestSuperseded",
@@ -69,7 +69,7 @@ class FourthLevelTest {
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheFourthRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(Release.FOURTH);
+    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.FOURTH);
   }
 
   @Test
@@ -109,8 +109,9 @@ class FourthLevelTest {
     finish(pair);
   }
 
-  private static ReplicaPair pairAtFourthLevel() throws IOException {
-    ReplicaPair pair = new ReplicaPair(Release.FOURTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
+  private ReplicaPair pairAtFourthLevel() throws IOException {
+    ReplicaPair pair =
+        new ReplicaPair(program(), Level.FOURTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
     pair.raise(Level.FOURTH);
     return pair;
   }

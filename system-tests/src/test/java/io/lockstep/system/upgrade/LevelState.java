@@ -41,6 +41,9 @@ abstract class LevelState {
     if (release.level >= Level.SEVENTH) {
       states.add(new SeventhLevelState(administrator, team));
     }
+    if (release.level >= Level.EIGHTH) {
+      states.add(new EighthLevelState(administrator, team));
+    }
     return states;
   }
 

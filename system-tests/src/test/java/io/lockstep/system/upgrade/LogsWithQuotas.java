@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** Compares this version with a release from the third on, in logs with users and quotas. */
+/** Compares this version with a release, from the third level on, in logs with users and quotas. */
 final class LogsWithQuotas {
   static final long FIRST_SEED = Long.getLong("level.seed", 1);
 
@@ -32,20 +32,21 @@ final class LogsWithQuotas {
   private LogsWithQuotas() {}
 
   /**
-   * Each log begins one level below the release, and ends at the newest level. Returns the types of
-   * the results at the level of the release.
+   * Each log begins one level below the given one, and ends at the newest level. Returns the types
+   * of the results at the given level.
    */
-  static Set<String> compareRandomLogs(Release release, Profile profile) throws IOException {
+  static Set<String> compareRandomLogs(Release program, int level, Profile profile)
+      throws IOException {
     Set<String> results = new TreeSet<>();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      ReplicaPair pair = new ReplicaPair(release, seed, profile);
+      ReplicaPair pair = new ReplicaPair(program, level, seed, profile);
       RandomUsers users = new RandomUsers(seed);
-      pair.raise(release.level - 1);
+      pair.raise(level - 1);
       changeAccess(pair, users);
       run(pair, users, ENTRIES_AT_OTHER_LEVELS);
-      pair.raise(release.level);
-      if (release.level >= Level.FOURTH) {
-        changeAccess(pair, users.withLevel(release.level));
+      pair.raise(level);
+      if (level >= Level.FOURTH) {
+        changeAccess(pair, users.withLevel(level));
       }
       results.addAll(run(pair, users, ENTRIES_AT_LEVEL_OF_RELEASE));
       pair.apply(new Request(Principal.NODES, null, new Command.RaiseRevision(1_000_000)));
@@ -58,9 +59,9 @@ final class LogsWithQuotas {
   }
 
   /** Random entries follow while many leases expire in steps. */
-  static void compareExpiryOfManyLeases(Release release) throws IOException {
-    ReplicaPair pair = new ReplicaPair(release, FIRST_SEED, Profile.LOCKS);
-    pair.raise(release.level);
+  static void compareExpiryOfManyLeases(Release program, int level) throws IOException {
+    ReplicaPair pair = new ReplicaPair(program, level, FIRST_SEED, Profile.LOCKS);
+    pair.raise(level);
     for (int i = 0; i < LEASES_DUE_TOGETHER; i++) {
       Command grant = new Command.LeaseGrant(1_000, i, List.of());
       assertInstanceOf(

@@ -15,6 +15,8 @@ import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members of release 0.4.0 go on running after their cluster was recovered or restored. */
+@InGroup(Group.OLDER_RELEASES)
 class PredecessorIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String METRIC = "lockstep_predecessor_members";

@@ -126,11 +126,7 @@ final class RecordedReads {
   private static boolean holds(JsonNode now, JsonNode before) {
     if (before.isObject()) {
       return before.properties().stream()
-          .allMatch(
-              field ->
-                  TIMES.contains(field.getKey())
-                      ? near(now.path(field.getKey()), field.getValue())
-                      : holds(now.path(field.getKey()), field.getValue()));
+          .allMatch(field -> holds(field.getKey(), now.path(field.getKey()), field.getValue()));
     }
     if (before.isArray()) {
       boolean same = now.size() == before.size();
@@ -140,6 +136,13 @@ final class RecordedReads {
       return same;
     }
     return now.equals(before);
+  }
+
+  private static boolean holds(String field, JsonNode now, JsonNode before) {
+    if (field.equals("now")) {
+      return now.isTextual(); // It shows the clock of the node.
+    }
+    return TIMES.contains(field) ? near(now, before) : holds(now, before);
   }
 
   private static boolean near(JsonNode now, JsonNode before) {

@@ -1,49 +1,36 @@
 package io.lockstep.system.upgrade;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.lockstep.kv.command.Level;
 import io.lockstep.system.harness.Launcher;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.ToolProvider;
+import java.util.zip.GZIPInputStream;
 
-/** A released version. The README next to its files describes how they were made. */
+/**
+ * The released versions, with their recorded files and their programs. The README next to the files
+ * describes both. The groups of {@code .ci/run} use the programs of {@link #LAST} only.
+ */
 public enum Release implements Launcher.Version {
-  FIRST(Level.FIRST),
-  SECOND(Level.SECOND),
-  THIRD(Level.THIRD),
-  FOURTH(Level.FOURTH),
-  FIFTH(Level.FIFTH),
-  SIXTH(Level.SIXTH),
-  SEVENTH(Level.SEVENTH);
+  FIRST(Level.FIRST, "6d414a15"),
+  SECOND(Level.SECOND, "d4155841"),
+  THIRD(Level.THIRD, "f5baffab"),
+  FOURTH(Level.FOURTH, "99b9ec34"),
+  FIFTH(Level.FIFTH, "ab1f26e2"),
+  SIXTH(Level.SIXTH, "8aa4a68a"),
+  SEVENTH(Level.SEVENTH, "eb28f70a"),
+  EIGHTH(Level.EIGHTH, "c08af5f2");
 
-  /** The jars of which each release has its own. The fourth needs the present {@code parsers}. */
-  private static final Pattern MODULE =
-      Pattern.compile("(raft-core|statemachine-kv|service|http-api|etcd-api|zookeeper-api|ops)-.*");
+  public static final Release LAST = values()[values().length - 1];
 
   /** Options for Chronicle Queue, and for a short run. */
   private static final List<String> JVM_OPTIONS =
@@ -63,153 +50,96 @@ public enum Release implements Launcher.Version {
           "-Xms64m",
           "-XX:TieredStopAtLevel=1");
 
-  private static final String REPLICA = "io.lockstep.system.upgrade.ReleasedReplica";
-  private static final Map<Release, Class<?>> REPLICA_TYPES = new ConcurrentHashMap<>();
-
   /** The highest level that the release supports. */
   final int level;
 
-  Release(int level) {
+  final String commit;
+
+  Release(int level, String commit) {
     this.level = level;
+    this.commit = commit;
   }
 
-  /** Opens a file of this release. */
+  /** Opens a recorded file. If it is stored with gzip, the stream has the original bytes. */
   InputStream open(String name) throws IOException {
-    return resource(name).openStream();
+    String path = "/released/" + name().toLowerCase(Locale.ROOT) + "/" + name;
+    URL compressed = Release.class.getResource(path + ".gz");
+    return compressed == null
+        ? Objects.requireNonNull(Release.class.getResourceAsStream(path), path)
+        : new GZIPInputStream(compressed.openStream());
   }
 
-  /** Reads a text file of this release. */
+  /** Reads a recorded text file. */
   String read(String name) throws IOException {
     try (InputStream in = open(name)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
-  /** Installs the clients of this release, with the other libraries of the present command line. */
-  public Path unpackClients(Path folder) throws IOException {
+  /** The built checkout of this release. All runs share it, so do not change it. */
+  Path checkout() {
+    return ReleaseBuild.of(this, "programs");
+  }
+
+  /** The folder with the jars of the server. */
+  Path serverLibraries() {
+    return checkout().resolve("ops/target/lockstep/lib");
+  }
+
+  /** The folder with the jars of the command line and the Java client. */
+  Path clientLibraries() {
+    return checkout().resolve("clients/cli/target/lib");
+  }
+
+  /** The content of the npm package. All runs share it, so do not change it. */
+  public Path nodeClient() {
+    return ReleaseBuild.of(this, "node");
+  }
+
+  /** The file of the Helm chart. */
+  public Path chart() {
+    return ReleaseBuild.of(this, "chart").resolve("lockstep-chart-0." + level + ".0.tgz");
+  }
+
+  /** Installs the command line as its package does, with the clients for Python and Go. */
+  public Path installClients(Path folder) throws IOException {
     Path home = folder.resolve("release");
-    try (ZipInputStream zip = new ZipInputStream(open("clients.zip"))) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path file = home.resolve(entry.getName());
-        Files.createDirectories(file.getParent());
-        Files.copy(zip, file);
-      }
+    copy(checkout().resolve("bin/lockstep-cli"), home.resolve("bin/lockstep"));
+    copy(clientLibraries(), home.resolve("lib/cli"));
+    copy(checkout().resolve("clients/python/src"), home.resolve("python"));
+    if (level >= Level.FOURTH) {
+      copy(checkout().resolve("bin/include"), home.resolve("bin/include"));
     }
-    assertTrue(home.resolve("bin/lockstep").toFile().setExecutable(true));
-    try (DirectoryStream<Path> jars =
-        Files.newDirectoryStream(
-            Path.of("../clients/cli/target/lib"), "{picocli,jackson,zookeeper}-*")) {
-      for (Path jar : jars) {
-        Files.copy(jar, home.resolve("lib/cli").resolve(jar.getFileName()));
-      }
+    if (level >= Level.SIXTH) {
+      copy(checkout().resolve("clients/go"), home.resolve("go"));
     }
     return home;
   }
 
-  private URL resource(String name) {
-    String path = "/released/" + name().toLowerCase(Locale.ROOT) + "/" + name;
-    return Objects.requireNonNull(Release.class.getResource(path), path);
+  /** Copies a file, or a folder with its content. */
+  public static void copy(Path source, Path target) throws IOException {
+    Files.createDirectories(target.getParent());
+    try (Stream<Path> files = Files.walk(source)) {
+      for (Path file : files.toList()) {
+        Path copy = target.resolve(source.relativize(file));
+        Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
   }
 
-  private URL jar() {
-    return resource("lockstep.jar");
-  }
-
-  /**
-   * A command of the release, not started yet. It uses the libraries of this version, except for an
-   * older Vert.x before the sixth release, and no class cache.
-   */
+  /** A command of the release's server, not started yet. It uses no class cache. */
   @Override
-  public ProcessBuilder command(List<String> arguments) throws IOException {
+  public ProcessBuilder command(List<String> arguments) {
+    return serverCommand(serverLibraries().resolve("*").toString(), arguments);
+  }
+
+  /** A command of the server that this class path has, without the launcher. */
+  public static ProcessBuilder serverCommand(String classPath, List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_OPTIONS);
-    command.addAll(List.of("-cp", classPath(), "io.lockstep.ops.Main"));
+    command.addAll(List.of("-cp", classPath, "io.lockstep.ops.Main"));
     command.addAll(arguments);
     return new ProcessBuilder(command).redirectErrorStream(true);
-  }
-
-  private String classPath() throws IOException {
-    boolean olderVertx = level < Level.SIXTH;
-    try (Stream<Path> libraries = Files.list(Path.of("..", "ops", "target", "lockstep", "lib"))) {
-      Path own = Path.of(jar().toURI());
-      return Stream.concat(
-              olderVertx
-                  ? Stream.of(own, Path.of("target", "released-libraries", "*"))
-                  : Stream.of(own),
-              libraries
-                  .filter(jar -> !MODULE.matcher(jar.getFileName().toString()).matches())
-                  .filter(jar -> !(olderVertx && jar.getFileName().toString().startsWith("vertx-")))
-                  .sorted())
-          .map(jar -> jar.toAbsolutePath().toString())
-          .collect(Collectors.joining(File.pathSeparator));
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  /** A replica that runs the classes of the release. */
-  Replica replica() {
-    try {
-      return (Replica)
-          REPLICA_TYPES
-              .computeIfAbsent(this, Release::compileReplica)
-              .getConstructor()
-              .newInstance();
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  /** Compiles the class {@code ReleasedReplica}, and links it against the jar of the release. */
-  private Class<?> compileReplica() {
-    try {
-      Path classes = Files.createTempDirectory(Path.of("target"), "released-replica");
-      Path shared =
-          Path.of(Replica.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      List<String> options =
-          List.of(
-              "-proc:none",
-              "-d",
-              classes.toString(),
-              "-cp",
-              Path.of(jar().toURI()) + File.pathSeparator + shared);
-      JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-      boolean compiled =
-          compiler.getTask(null, null, null, options, null, List.of(source())).call();
-      if (!compiled) {
-        throw new IllegalStateException(REPLICA + " does not compile against " + jar());
-      }
-      URL[] places = {classes.toUri().toURL(), jar()};
-      return Class.forName(REPLICA, true, new URLClassLoader(places, new Libraries()));
-    } catch (IOException | URISyntaxException | ClassNotFoundException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  private JavaFileObject source() throws IOException {
-    String text = read("ReleasedReplica.source");
-    URI place = URI.create("string:///" + REPLICA.replace('.', '/') + ".java");
-    return new SimpleJavaFileObject(place, JavaFileObject.Kind.SOURCE) {
-      @Override
-      public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-        return text;
-      }
-    };
-  }
-
-  /** The classes that both versions share: the libraries and {@link Replica}. */
-  private static final class Libraries extends ClassLoader {
-    Libraries() {
-      super(Replica.class.getClassLoader());
-    }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (name.startsWith("io.lockstep.") && !name.equals(Replica.class.getName())) {
-        throw new ClassNotFoundException(name);
-      }
-      return super.loadClass(name, resolve);
-    }
   }
 }

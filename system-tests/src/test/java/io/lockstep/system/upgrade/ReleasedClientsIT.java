@@ -8,13 +8,14 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
-import io.lockstep.kv.command.Level;
 import io.lockstep.system.clients.gonode.Go;
 import io.lockstep.system.clients.gonode.NodeJs;
 import io.lockstep.system.clients.python.Python;
 import io.lockstep.system.clients.shards.WorkerGroup;
 import io.lockstep.system.clients.shards.WorkerProcess;
 import io.lockstep.system.harness.Program;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The programs that were written for a release work against this node: with the clients of that
@@ -53,59 +54,113 @@ class ReleasedClientsIT {
   private final String endpoint;
 
   @TempDir private Path folder;
+  private int programs;
 
   ReleasedClientsIT(LockstepNode node) {
     endpoint = node.endpoint();
   }
 
-  /** The release of the program, and that of its client; null for the present client. */
+  /** Each older program with the present client, and the last one also with its own. */
   static List<Arguments> pairs() {
-    return List.of(
-        Arguments.of(Release.THIRD, Release.THIRD),
-        Arguments.of(Release.THIRD, null),
-        Arguments.of(Release.FOURTH, Release.FOURTH),
-        Arguments.of(Release.FOURTH, null),
-        Arguments.of(Release.FIFTH, Release.FIFTH),
-        Arguments.of(Release.FIFTH, null),
-        Arguments.of(Release.SIXTH, Release.SIXTH),
-        Arguments.of(Release.SIXTH, null),
-        Arguments.of(Release.SEVENTH, Release.SEVENTH),
-        Arguments.of(Release.SEVENTH, null));
+    return pairsFrom(Release.THIRD);
   }
 
-  /** The releases from the sixth on have these clients. */
+  /** The third release's program lists each constant of two enums, so it needs its own jar. */
+  static List<Arguments> pairsForJava() {
+    return pairsFrom(Release.FOURTH);
+  }
+
   static List<Arguments> pairsForGoAndNode() {
-    return pairs().stream().filter(pair -> ((Release) pair.get()[0]).level >= Level.SIXTH).toList();
+    return pairsFrom(Release.SIXTH);
+  }
+
+  /** The release of the program, and that of its client; null for the present client. */
+  private static List<Arguments> pairsFrom(Release first) {
+    List<Arguments> pairs = new ArrayList<>();
+    EnumSet.range(first, Release.LAST).forEach(release -> pairs.add(Arguments.of(release, null)));
+    pairs.add(Arguments.of(Release.LAST, Release.LAST));
+    return pairs;
+  }
+
+  /** The same for the clients of older releases. */
+  private static List<Arguments> olderPairsFrom(Release first) {
+    return EnumSet.range(first, Release.LAST).stream()
+        .filter(release -> release != Release.LAST)
+        .map(release -> Arguments.of(release, release))
+        .toList();
+  }
+
+  static List<Arguments> olderPairs() {
+    return olderPairsFrom(Release.THIRD);
+  }
+
+  static List<Arguments> olderPairsForGoAndNode() {
+    return olderPairsFrom(Release.SIXTH);
   }
 
   @ParameterizedTest
-  @MethodSource("pairs")
+  @MethodSource("pairsForJava")
   void compiledJavaProgramWorks(Release release, @Nullable Release client) throws Exception {
-    Path own = release.unpackClients(folder).resolve("lib/cli");
-    Path classes = compile(release, "Program", own);
-    String classPath =
-        classes + File.pathSeparator + (client == null ? LIBRARIES : own).resolve("*");
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    run(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, "Program"));
+    runJava(compile(release, "Program", Release.LAST.clientLibraries()), "Program", client);
+  }
+
+  @InGroup(Group.OLDER_RELEASES)
+  @ParameterizedTest
+  @MethodSource("olderPairs")
+  void olderProgramsWorkWithTheirOwnClients(Release release, Release client) throws Exception {
+    runJavaWithBothClients(release, "Program");
+    pythonProgramWorks(release, client);
+    shellScriptWorks(release, client);
+  }
+
+  @InGroup(Group.OLDER_RELEASES)
+  @ParameterizedTest
+  @MethodSource("olderPairsForGoAndNode")
+  void olderProgramsWorkWithTheirOwnGoAndNodeClients(Release release, Release client)
+      throws Exception {
+    goProgramWorks(release, client);
+    nodeProgramWorks(release, client);
   }
 
   /** Each case is a method of the program. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void edgeCasesOfTheFourthReleaseWorkInJava(boolean released) throws Exception {
-    Path own = Release.FOURTH.unpackClients(folder).resolve("lib/cli");
-    Path classes = compile(Release.FOURTH, "EdgeCases", own);
-    String classPath = classes + File.pathSeparator + (released ? own : LIBRARIES).resolve("*");
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-
-    run(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, "EdgeCases"));
+  @Test
+  void edgeCasesOfTheFourthReleaseWorkWithThePresentJavaClient() throws Exception {
+    runJava(
+        compile(Release.FOURTH, "EdgeCases", Release.LAST.clientLibraries()), "EdgeCases", null);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void backupWorksThroughAGatewayThatTheStartupFileNames(boolean released) throws Exception {
-    Path launcher =
-        (released ? Release.FOURTH.unpackClients(folder) : HOME).resolve("bin/lockstep");
+  @InGroup(Group.OLDER_RELEASES)
+  @Test
+  void edgeCasesThatWereCompiledWithTheFourthReleaseWork() throws Exception {
+    runJavaWithBothClients(Release.FOURTH, "EdgeCases");
+  }
+
+  private void runJavaWithBothClients(Release release, String type) throws Exception {
+    Path classes = compile(release, type, release.clientLibraries());
+    runJava(classes, type, release);
+    runJava(classes, type, null);
+  }
+
+  private void runJava(Path classes, String type, @Nullable Release client) throws Exception {
+    Path libraries = client == null ? LIBRARIES : client.clientLibraries();
+    String classPath = classes + File.pathSeparator + libraries.resolve("*");
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    run(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, type));
+  }
+
+  @Test
+  void backupWorksThroughAGatewayThatTheStartupFileNames() throws Exception {
+    saveBackupThroughGateway(null);
+  }
+
+  @InGroup(Group.OLDER_RELEASES)
+  @Test
+  void backupOfTheFourthReleaseWorksThroughThatGateway() throws Exception {
+    saveBackupThroughGateway(Release.FOURTH);
+  }
+
+  private void saveBackupThroughGateway(@Nullable Release client) throws Exception {
+    Path launcher = (client == null ? HOME : install(client)).resolve("bin/lockstep");
     HttpServer gateway =
         HttpServer.create(
             new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
@@ -122,7 +177,7 @@ class ReleasedClientsIT {
       String script =
           "unset LOCKSTEP_ENDPOINTS; "
               + "BASH_ENV=$1 \"$0\" backup save saved --timeout=1m >&2 && echo done";
-      String cache = released ? startup.resolve("cache").toString() : "";
+      String cache = client == null ? "" : startup.resolve("cache").toString();
 
       run(List.of("LOCKSTEP_CACHE=" + cache, "sh", "-c", script, "" + launcher, "" + startup));
 
@@ -155,6 +210,7 @@ class ReleasedClientsIT {
     runPython(release.read("program.py"), client);
   }
 
+  @InGroup(Group.OLDER_RELEASES)
   @Test
   void pythonHabitsOfTheFourthReleaseWorkWithItsClient() throws Exception {
     runPython(Release.FOURTH.read("habits.py"), Release.FOURTH);
@@ -166,10 +222,7 @@ class ReleasedClientsIT {
   }
 
   private void runPython(String code, @Nullable Release client) throws Exception {
-    Path source =
-        client == null
-            ? Python.CLIENT.resolve("src")
-            : client.unpackClients(folder).resolve("python");
+    Path source = client == null ? Python.CLIENT.resolve("src") : install(client).resolve("python");
     Path program = Files.writeString(folder.resolve("program.py"), code);
     run(Python.command(List.of("PYTHONPATH=" + source), program.toString()));
   }
@@ -177,7 +230,7 @@ class ReleasedClientsIT {
   @ParameterizedTest
   @MethodSource("pairs")
   void shellScriptWorks(Release release, @Nullable Release client) throws Exception {
-    Path bin = (client == null ? HOME : client.unpackClients(folder)).resolve("bin");
+    Path bin = (client == null ? HOME : install(client)).resolve("bin");
     Path script = Files.writeString(folder.resolve("program.bash"), release.read("program.bash"));
     // This folder cannot be created, so the release takes no time to make a class cache.
     String cache = client == null ? "" : script.resolve("cache").toString();
@@ -192,8 +245,7 @@ class ReleasedClientsIT {
   @ParameterizedTest
   @MethodSource("pairsForGoAndNode")
   void goProgramWorks(Release release, @Nullable Release client) throws Exception {
-    Path module =
-        (client == null ? HOME.resolve("clients") : client.unpackClients(folder)).resolve("go");
+    Path module = (client == null ? HOME.resolve("clients") : install(client)).resolve("go");
     Files.writeString(folder.resolve("program.go"), release.read("program.go"));
     // The script sets the import path, because the module has the name of its repository.
     String script =
@@ -214,16 +266,25 @@ class ReleasedClientsIT {
   void nodeProgramWorks(Release release, @Nullable Release client) throws Exception {
     Files.createSymbolicLink(
         Files.createDirectory(folder.resolve("node_modules")).resolve("lockstep-client"),
-        client == null ? NodeJs.CLIENT : client.unpackClients(folder).resolve("node"));
+        client == null ? NodeJs.CLIENT : client.nodeClient());
     Path program = Files.writeString(folder.resolve("program.mjs"), release.read("program.mjs"));
     run(NodeJs.OLDEST.command(program.toString()));
   }
 
   @Test
   void releasedWorkerTakesAndHandsOverShardsThatAreGivenBackAndDrained() throws Exception {
+    moveShardsBesideWorkerOf(Release.LAST);
+  }
+
+  @InGroup(Group.OLDER_RELEASES)
+  @Test
+  void workerOfTheFourthReleaseTakesAndHandsOverTheseShards() throws Exception {
+    moveShardsBesideWorkerOf(Release.FOURTH);
+  }
+
+  private void moveShardsBesideWorkerOf(Release release) throws Exception {
     try (WorkerGroup group = new WorkerGroup(endpoint, folder)) {
-      WorkerProcess released =
-          group.startReleased("released", Release.FOURTH.unpackClients(folder));
+      WorkerProcess released = group.startReleased("released", install(release));
       group.awaitWork(Map.of("released", 8));
 
       group.makeFail("broken");
@@ -243,10 +304,14 @@ class ReleasedClientsIT {
     }
   }
 
+  private Path install(Release release) throws IOException {
+    return release.installClients(Files.createTempDirectory(folder, "clients"));
+  }
+
   private void run(List<String> command) throws Exception {
     List<String> arguments = new ArrayList<>(List.of("LOCKSTEP_ENDPOINTS=" + endpoint));
     arguments.addAll(command);
-    arguments.add(folder.getFileName() + "/");
+    arguments.add(folder.getFileName() + "-" + ++programs + "/");
     try (Program program = new Program(folder, Path.of("/usr/bin/env"), arguments)) {
       assertEquals("done\n", program.ok());
     }

@@ -3,28 +3,27 @@ package io.lockstep.system.upgrade;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.awaitility.Awaitility;
 
 /**
- * Creates the files that {@link ReleasedDataTest} reads, with an installed release: data
- * directories of each journal after a stop and after a kill, a backup, the credentials of the
- * users, and the responses of that release. Arguments: the folder of the release, and an empty
- * folder for the files.
+ * Creates the files that {@link ReleasedDataTest} reads, with the last release: data directories of
+ * each journal after a stop and after a kill, a backup, the credentials of the users, and the
+ * responses of that release. The argument is the folder for the files.
  */
 public final class ReleasedDataMain {
   static final String CLIENT_URL = "http://n1.example:8400";
   static final String ZONE = "zone-a";
-
-  /** The release whose state this program writes. */
-  private static final Release RELEASE = Release.SEVENTH;
 
   /** The history begins after this revision, as after a move from etcd. */
   private static final long FIRST_REVISION = 1_000;
@@ -51,17 +50,30 @@ public final class ReleasedDataMain {
   private final Path out;
   private final Path work;
 
-  private ReleasedDataMain(Path release, Path out) throws IOException {
-    this.launcher = release.resolve("bin").resolve("lockstep").toAbsolutePath();
+  private ReleasedDataMain(Path out) throws IOException {
+    this.launcher = Release.LAST.checkout().resolve("bin/lockstep");
     this.out = Files.createDirectories(out);
     this.work = Files.createTempDirectory("released-data");
   }
 
   public static void main(String[] arguments) throws Exception {
-    ReleasedDataMain main = new ReleasedDataMain(Path.of(arguments[0]), Path.of(arguments[1]));
+    ReleasedDataMain main = new ReleasedDataMain(Path.of(arguments[0]));
     for (String journal : List.of("chronicle", "file")) {
       main.write(journal, "stopped");
       main.write(journal, "killed");
+    }
+    main.compress();
+  }
+
+  private void compress() throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(out, "*.{backup,txt}")) {
+      for (Path file : files) {
+        try (OutputStream gzip =
+            new GZIPOutputStream(Files.newOutputStream(Path.of(file + ".gz")))) {
+          Files.copy(file, gzip);
+        }
+        Files.delete(file);
+      }
     }
   }
 
@@ -108,7 +120,7 @@ public final class ReleasedDataMain {
     reads.addAll(new EveryState(client, prefix).write());
     Team team = Team.create(client, prefix);
     reads.addAll(team.reads());
-    LevelState.of(RELEASE, client, team).forEach(state -> reads.addAll(state.write()));
+    LevelState.of(Release.LAST, client, team).forEach(state -> reads.addAll(state.write()));
     return team;
   }
 

@@ -109,6 +109,12 @@ class ReleasedDataTest {
     assertWorksAfterTheLevelIsRaised(Release.SEVENTH, name);
   }
 
+  @ParameterizedTest
+  @FieldSource("DATA")
+  void dataOfTheEighthReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
+    assertWorksAfterTheLevelIsRaised(Release.EIGHTH, name);
+  }
+
   private void assertWorksAfterTheLevelIsRaised(Release release, String name) throws Exception {
     NodeConfig config = unpack(release, name);
     String recorded = withUnbalancedEmptyGroups(release.read(name + ".txt"));

@@ -7,32 +7,55 @@ import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.storage.LocalSnapshotDirectory;
 import io.lockstep.raft.storage.SnapshotFiles;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The state in the backup of each release keeps its hash. */
 class ReleasedHashTest {
+  private static final Map<Release, Long> HASHES =
+      Map.of(
+          Release.FIRST, 2111502165655546296L,
+          Release.SECOND, -7143383324527502560L,
+          Release.THIRD, -217185156092624379L,
+          Release.FOURTH, 2097451246095827020L,
+          Release.FIFTH, 2485696873755274999L,
+          Release.SIXTH, -1302943915533941884L,
+          Release.SEVENTH, 1365593057268524576L,
+          Release.EIGHTH, -1629562815363601839L);
+
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @CsvSource({
-    "FIRST, 2111502165655546296",
-    "SECOND, -7143383324527502560",
-    "THIRD, -217185156092624379",
-    "FOURTH, 2097451246095827020",
-    "FIFTH, 2485696873755274999",
-    "SIXTH, -1302943915533941884",
-    "SEVENTH, 1365593057268524576"
-  })
-  void backupHasTheSameHashInItsReleaseAndInThisVersion(Release release, long hash)
-      throws IOException {
+  @EnumSource
+  void backupKeepsItsHashInThisVersion(Release release) throws IOException {
+    assertHash(release, new KvReplica());
+  }
+
+  @InGroup(Group.UPGRADE)
+  @ParameterizedTest
+  @EnumSource
+  void backupHasThatHashInTheLastRelease(Release release) throws IOException {
+    assertHash(release, ReleasedReplicas.of(Release.LAST));
+  }
+
+  @InGroup(Group.OLDER_RELEASES)
+  @ParameterizedTest
+  @EnumSource
+  void backupHasThatHashInItsOwnRelease(Release release) throws IOException {
+    assertHash(release, ReleasedReplicas.of(release));
+  }
+
+  private void assertHash(Release release, Replica replica) throws IOException {
     try (InputStream in = release.open("state.backup")) {
       Files.copy(in, directory.resolve("backup"));
     }
@@ -44,9 +67,7 @@ class ReleasedHashTest {
       }
     }
 
-    for (Replica replica : List.of(release.replica(), new KvReplica())) {
-      replica.restore(chunks);
-      assertEquals(hash, replica.hash(), replica.getClass().getSimpleName());
-    }
+    replica.restore(chunks);
+    assertEquals(HASHES.get(release), replica.hash());
   }
 }

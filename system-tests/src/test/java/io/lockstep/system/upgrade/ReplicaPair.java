@@ -43,20 +43,20 @@ final class ReplicaPair {
   private long index;
   private long now;
 
-  /** The random entries include all commands and guards that the release can read. */
-  ReplicaPair(Release release, long seed, Profile profile) {
-    other = release.replica();
+  /** The random entries include all commands and guards of the level. */
+  ReplicaPair(Release program, int level, long seed, Profile profile) {
+    other = ReleasedReplicas.of(program);
     commands = new CommandGenerator(seed, profile);
-    if (release.level >= Level.THIRD) {
+    if (level >= Level.THIRD) {
       commands.withAllGuards();
     }
-    if (release.level >= Level.FOURTH) {
+    if (level >= Level.FOURTH) {
       commands.withUndo();
     }
-    if (release.level >= Level.FIFTH) {
+    if (level >= Level.FIFTH) {
       commands.withUndoInSteps().withHandOvers();
     }
-    commands.withTreeUpToLevel(release.level);
+    commands.withTreeUpToLevel(level);
     hasShards = profile.shards();
     members = new MemberGenerator(new SplittableRandom(seed));
     name = "seed " + seed + " of " + profile;

@@ -12,15 +12,19 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Members of a release are upgraded to this version one by one under load, and downgraded again.
  * Responses follow the contract, and all members have the same state after each step.
  */
+@InGroup(Group.OLDER_RELEASES)
 class RollingUpgradeIT {
   private static final boolean RELEASE = true;
   private static final boolean THIS_VERSION = false;
@@ -84,36 +88,24 @@ class RollingUpgradeIT {
     }
   }
 
-  @InGroup(Group.FAULTS)
-  @Test
-  void membersOfTheThirdReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
-      throws Exception {
-    upgradeWithTheStateOfTheLevel(Release.THIRD, directory);
+  @ParameterizedTest
+  @MethodSource("olderReleasesFromTheThirdOn")
+  void membersOfAnOlderReleaseAreUpgradedWithTheStateOfTheirLevel(
+      Release release, @TempDir Path directory) throws Exception {
+    upgradeWithTheStateOfTheLevel(release, directory);
   }
 
-  @InGroup(Group.FAULTS)
-  @Test
-  void membersOfTheFourthReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
-      throws Exception {
-    upgradeWithTheStateOfTheLevel(Release.FOURTH, directory);
+  static List<Release> olderReleasesFromTheThirdOn() {
+    return EnumSet.range(Release.THIRD, Release.LAST).stream()
+        .filter(release -> release != Release.LAST)
+        .toList();
   }
 
+  @InGroup(Group.UPGRADE)
   @Test
-  void membersOfTheFifthReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
+  void membersOfTheLastReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
       throws Exception {
-    upgradeWithTheStateOfTheLevel(Release.FIFTH, directory);
-  }
-
-  @Test
-  void membersOfTheSixthReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
-      throws Exception {
-    upgradeWithTheStateOfTheLevel(Release.SIXTH, directory);
-  }
-
-  @Test
-  void membersOfTheSeventhReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
-      throws Exception {
-    upgradeWithTheStateOfTheLevel(Release.SEVENTH, directory);
+    upgradeWithTheStateOfTheLevel(Release.LAST, directory);
   }
 
   private static void upgradeWithTheStateOfTheLevel(Release release, Path directory)
@@ -194,7 +186,6 @@ class RollingUpgradeIT {
     return Credentials.enforceWithAdministrator(node.data);
   }
 
-  @InGroup(Group.FAULTS)
   @Test
   void membersAreUpgradedAndDowngradedInEveryOrder(@TempDir Path directory) throws Exception {
     try (MixedCluster cluster = MixedCluster.of(Release.FIRST, directory)) {
@@ -210,7 +201,6 @@ class RollingUpgradeIT {
     }
   }
 
-  @InGroup(Group.FAULTS)
   @Test
   void membersOfBothVersionsJoinAndLeave(@TempDir Path directory) throws Exception {
     try (MixedCluster cluster = MixedCluster.of(Release.FIRST, directory)) {

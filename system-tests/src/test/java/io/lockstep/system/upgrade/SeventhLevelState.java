@@ -128,7 +128,11 @@ final class SeventhLevelState extends LevelState {
     assertEquals(
         List.of("forced", "unknown", "stopped", "failure", "success"),
         lock.get("runs").findValuesAsText("result"));
-    assertEquals(List.of("signal", "exit status 3"), details(job("ended/lock")));
+    assertEquals(
+        List.of("signal", "exit status 3"), lock.get("runs").findValuesAsText("result_detail"));
+    // From level 8 on, the last two runs are by hand, and do not count.
+    boolean byHand = lock.at("/runs/0/manual").asBoolean();
+    assertEquals(byHand ? "stopped" : "forced", lock.at("/run/result").asText());
     JsonNode once = read(job("ended/once"));
     assertEquals(List.of("success", "failure"), once.get("runs").findValuesAsText("result"));
     assertEquals(WIDE, once.at("/last_success/owner").asText());

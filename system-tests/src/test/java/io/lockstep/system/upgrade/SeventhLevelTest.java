@@ -46,7 +46,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** As {@link SixthLevelTest}, for the seventh release and level. */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class SeventhLevelTest {
+class SeventhLevelTest extends LevelComparison {
   private static final String WIDE = "7@\u6771\u4eac";
   private static final long DAY_MILLIS = 86_400_000;
   private static final int QUOTA_BYTES = 256 << 10;
@@ -75,14 +75,14 @@ class SeventhLevelTest {
     compare(Profile.CLIENTS, "KeysChanged", "LockGranted", "Reverted", "HISTORY_BYTES");
   }
 
-  private static void compare(Profile profile, String... needed) throws IOException {
-    Set<String> results = LogsWithQuotas.compareRandomLogs(Release.SEVENTH, profile);
+  private void compare(Profile profile, String... needed) throws IOException {
+    Set<String> results = LogsWithQuotas.compareRandomLogs(program(), Level.SEVENTH, profile);
     assertTrue(results.containsAll(List.of(needed)), results::toString);
   }
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheSeventhRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(Release.SEVENTH);
+    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.SEVENTH);
   }
 
   @Test
@@ -228,8 +228,9 @@ class SeventhLevelTest {
     return assertInstanceOf(Result.LockGranted.class, pair.applyAtOnce(request(acquire)));
   }
 
-  private static ReplicaPair pairAtSeventhLevel() throws IOException {
-    ReplicaPair pair = new ReplicaPair(Release.SEVENTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
+  private ReplicaPair pairAtSeventhLevel() throws IOException {
+    ReplicaPair pair =
+        new ReplicaPair(program(), Level.SEVENTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
     pair.raise(Level.SEVENTH);
     return pair;
   }

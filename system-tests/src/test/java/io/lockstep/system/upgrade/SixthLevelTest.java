@@ -41,7 +41,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** As {@link FifthLevelTest}, for the sixth release and level. */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class SixthLevelTest {
+class SixthLevelTest extends LevelComparison {
   @Test
   void commandsOfShardsHaveTheSameResultAsInTheSixthRelease() throws IOException {
     compare(Profile.EVERYTHING.withShards(), "Forbidden", "GroupJoined", "ShardsGivenBack");
@@ -57,14 +57,14 @@ class SixthLevelTest {
     compare(Profile.CLIENTS, "KeysChanged", "LockGranted", "Reverted", "HISTORY_BYTES");
   }
 
-  private static void compare(Profile profile, String... needed) throws IOException {
-    Set<String> results = LogsWithQuotas.compareRandomLogs(Release.SIXTH, profile);
+  private void compare(Profile profile, String... needed) throws IOException {
+    Set<String> results = LogsWithQuotas.compareRandomLogs(program(), Level.SIXTH, profile);
     assertTrue(results.containsAll(List.of(needed)), results::toString);
   }
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheSixthRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(Release.SIXTH);
+    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.SIXTH);
   }
 
   @Test
@@ -140,8 +140,9 @@ class SixthLevelTest {
     assertInstanceOf(Failure.QuotaExceeded.class, pair.applyAtOnce(open));
   }
 
-  private static ReplicaPair pairAtSixthLevel() throws IOException {
-    ReplicaPair pair = new ReplicaPair(Release.SIXTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
+  private ReplicaPair pairAtSixthLevel() throws IOException {
+    ReplicaPair pair =
+        new ReplicaPair(program(), Level.SIXTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
     pair.raise(Level.SIXTH);
     return pair;
   }

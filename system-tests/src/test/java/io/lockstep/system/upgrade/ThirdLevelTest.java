@@ -2,6 +2,7 @@ package io.lockstep.system.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
@@ -22,13 +23,13 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class ThirdLevelTest {
+class ThirdLevelTest extends LevelComparison {
   static final List<Profile> PROFILES = List.of(Profile.EVERYTHING, Profile.CLIENTS, Profile.LOCKS);
 
   @ParameterizedTest
   @FieldSource("PROFILES")
   void randomLogsHaveTheSameResultsAsInTheThirdRelease(Profile profile) throws IOException {
-    Set<String> results = LogsWithQuotas.compareRandomLogs(Release.THIRD, profile);
+    Set<String> results = LogsWithQuotas.compareRandomLogs(program(), Level.THIRD, profile);
     List<String> needed =
         List.of("Forbidden", "OutOfBounds", "QuotaReached", "RequestSuperseded", "Reverted");
     assertTrue(results.containsAll(needed), results::toString);
@@ -36,6 +37,6 @@ class ThirdLevelTest {
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheThirdRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(Release.THIRD);
+    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.THIRD);
   }
 }

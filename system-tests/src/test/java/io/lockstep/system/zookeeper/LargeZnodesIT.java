@@ -8,6 +8,8 @@ import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.upgrade.Release;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +55,7 @@ class LargeZnodesIT {
     }
   }
 
+  @InGroup(Group.OLDER_RELEASES)
   @Test
   @Timeout(900)
   void directoryThatExhaustedTheHeapOfTheSixthReleaseOpens(@TempDir Path folder) throws Exception {
@@ -73,7 +76,7 @@ class LargeZnodesIT {
   }
 
   /** The release with the heap and the collector that its launcher sets. */
-  private static ProcessBuilder sixthRelease(List<String> arguments) throws IOException {
+  private static ProcessBuilder sixthRelease(List<String> arguments) {
     ProcessBuilder process = Release.SIXTH.command(arguments);
     List<String> command = new ArrayList<>(process.command());
     command.addAll(

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.cli.admin.BackupFolder.Receipt;
 import io.lockstep.cli.common.CommandException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The files of {@code backup run}, and which of them it deletes. */
 class BackupFolderTest {
   private static final Path BACKUP =
-      Path.of("../../system-tests/src/test/resources/released/first/state.backup");
+      Path.of("../../system-tests/src/test/resources/released/first/state.backup.gz");
   private static final String CLUSTER = "a".repeat(32);
   private static final Instant MONDAY = Instant.parse("2026-12-28T00:00:00Z");
 
@@ -41,6 +43,12 @@ class BackupFolderTest {
     folder.prepare();
   }
 
+  private static byte[] backup() throws IOException {
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(BACKUP))) {
+      return in.readAllBytes();
+    }
+  }
+
   private static Instant hour(int hour) {
     return MONDAY.plusSeconds(3_600L * hour);
   }
@@ -50,7 +58,7 @@ class BackupFolderTest {
         hour(hour),
         hour(hour),
         out -> {
-          out.write(Files.readAllBytes(BACKUP));
+          out.write(backup());
           return 7;
         });
   }
@@ -97,8 +105,8 @@ class BackupFolderTest {
   void pruningLeavesAllThatThisScheduleOfThisClusterHasNotWritten() throws Exception {
     write(new BackupFolder(directory, "default", "b".repeat(32)), 0);
     write(new BackupFolder(directory, "default-" + CLUSTER, CLUSTER), 0);
-    Files.copy(BACKUP, file(0));
-    Path outside = Files.copy(BACKUP, directory.resolveSibling("outside"));
+    Files.write(file(0), backup());
+    Path outside = Files.write(directory.resolveSibling("outside"), backup());
     Set<Path> foreign = new HashSet<>(files());
     write(folder, 1);
     Files.writeString(file(1), "replaced by somebody");

@@ -114,10 +114,11 @@ class EndingsIT {
   }
 
   private Map<String, List<String>> commands() throws Exception {
-    Path home = RECORDS ? Release.SIXTH.unpackClients(folder) : HOME;
+    Path home = RECORDS ? Release.SIXTH.installClients(folder) : HOME;
     Path clients = RECORDS ? home : HOME.resolve("clients");
     List<String> node = NodeJs.NEWEST.command(clients + "/node/target/test/endings.js");
     if (RECORDS) {
+      Release.copy(Release.SIXTH.nodeClient(), clients.resolve("node"));
       for (String file : List.of("node/target/test/endings.js", "go/internal/endings/main.go")) {
         Files.createDirectories(clients.resolve(file).getParent());
         Files.copy(HOME.resolve("clients").resolve(file), clients.resolve(file));
