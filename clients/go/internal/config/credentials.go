@@ -140,19 +140,21 @@ func (s *Credentials) readFolder() error {
 		if err != nil && (i == 0 || !errors.Is(err, fs.ErrNotExist)) {
 			return err
 		}
-		files[i] = trim(string(content))
+		if trim(string(content)) != "" {
+			files[i] = string(content)
+		}
 	}
 	authority, certificate, key := files[0], files[1], files[2]
 	if authority != "" && s.pem == authority+certificate && s.key == key {
 		return nil // Parsing costs more than a renewal.
 	}
 	next := &tls.Config{RootCAs: x509.NewCertPool()}
-	if !next.RootCAs.AppendCertsFromPEM([]byte(authority)) {
+	if !next.RootCAs.AppendCertsFromPEM(standardPEM(authority, "CERTIFICATE")) {
 		return errors.New("ca.crt has no certificate")
 	}
 	// While a renewal replaces the files, both can be missing for a moment.
 	if certificate+key != "" || s.tls.Load().Certificates != nil {
-		pair, err := tls.X509KeyPair([]byte(certificate), []byte(key))
+		pair, err := tls.X509KeyPair(standardPEM(certificate, "CERTIFICATE"), standardPEM(key, "PRIVATE KEY"))
 		if err != nil {
 			return err
 		}
