@@ -2,6 +2,7 @@ package lockstep
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -51,6 +52,15 @@ func TestUntrustedCertificateEndsAnEndlessWait(t *testing.T) {
 	defer server.Close()
 	err := clientOf(t, server.URL).WithLock(t.Context(), "name", noWork)
 	wantEqual(t, strings.Contains(err.Error(), "ca.crt"), true)
+}
+
+func TestFailedLookUpNamesTheErrorOfTheResolver(t *testing.T) {
+	c := must(New(WithEndpoints("http://node:8400"), func(s *config.Config) {
+		s.LookUp = func(context.Context, string) ([]string, error) { return nil, errors.New("server misbehaving") }
+	}))
+	defer c.Close()
+	_, err := c.routes.resolve(t.Context(), c.routes.first(false))
+	wantEqual(t, err.Error(), "the look-up gave no address: server misbehaving")
 }
 
 func TestEndedContextOrClosedClientSendsNothing(t *testing.T) {

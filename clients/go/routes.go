@@ -3,6 +3,7 @@ package lockstep
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/url"
 	"slices"
@@ -22,6 +23,7 @@ type endpoint struct {
 	addresses  []string
 	lookedUpAt time.Duration
 	lookUp     chan struct{} // is closed when the running look-up ends
+	failure    error         // of the last look-up
 }
 
 // A route is an endpoint with one of its addresses, or with none before the look-up.
@@ -157,7 +159,9 @@ func (r *routes) resolve(ctx context.Context, to route) (route, error) {
 		}
 		r.mu.Lock()
 	}
-	if to.addresses == nil {
+	if to.addresses == nil && to.failure != nil {
+		return to, fmt.Errorf("the look-up gave no address: %v", to.failure)
+	} else if to.addresses == nil {
 		return to, errors.New("the look-up gave no address")
 	}
 	return to.updated(), nil
@@ -200,6 +204,6 @@ func (r *routes) refresh(e *endpoint, maxAge time.Duration) {
 			}
 		}
 		close(e.lookUp)
-		e.lookUp, e.lookedUpAt = nil, r.config.Now()
+		e.lookUp, e.lookedUpAt, e.failure = nil, r.config.Now(), err
 	}()
 }
