@@ -245,6 +245,7 @@ class GuardIT {
         """
         env -u LOCKSTEP_RUN setsid --fork bash -c \
           'LOCKSTEP_RUN=$0 sh -c "echo started; exec cat" <&8 & exec 9>&-; wait' "$LOCKSTEP_RUN"
+        until grep -q started output; do sleep 0.05; done
         """;
     try (Job job = holder(runner, endpoint, "guard/worker", "1h", script)) {
       job.awaitOutput("keeping the lock").signal("KILL");
