@@ -12,11 +12,12 @@
 #   adopt N PID          the command is the leader of this session
 #   last                 no further command follows, so exit when no process is left
 #   start N PIPE TEXT    let the command begin, by writing the text to this pipe
-#   forward N SIGNAL     send the signal to the process group of the command
+#   forward N SIGNAL     send the signal to the process group of the command; except for WINCH, its descendants then stay
 #   notify N SIGNAL      send the signal only to the first process of the command
 #   terminate N          send SIGTERM to all its processes
 #   cancel N             the same, in place of the SIGTERM at the deadline
 #   kill N               kill all its processes
+#   keep N               a signal has ended its first process, so the orphans stay with the command
 #   drain N              its first process has exited, so look for the end of the others
 # The end of stdin means: kill all processes now, and exit.
 #
@@ -37,9 +38,10 @@ scan_at=0             # the time of the next scan; 0 means at once
 # The commands are the rows of a table. Bash has no records, so each column is an array with the index N.
 # `adopt` adds a row, and `finish` removes it.
 #
-# Five columns describe the processes of a command. The scans keep them up to date.
+# Six columns describe the processes of a command. The scans keep them up to date.
 leader_of=()      # the id of its first process, which never changes
-sessions_of=()    # the sessions that it and its descendants have created
+sessions_of=()    # its own session, and those of its descendants at a signal or while it ends
+tree_of=()        # "TIME:SESSIONS:PROCESSES" of the last scan that found its first process
 processes_of=()   # its processes at the last scan
 targets_of=()     # the same as arguments of kill: whole groups where possible, which includes new children
 empty_scans_of=() # the number of scans in a row that found no process; the second one finishes it
@@ -55,6 +57,8 @@ empty_scans_of=() # the number of scans in a row that found no process; the seco
 #   mark_expired   expiry          "due", later "reported"      reports "expired" once
 #   kill_command   kill_rounds     number of SIGKILLs so far    sends SIGKILL, after each scan
 ending_since=() draining_since=() term_due=() cancelled=() expiry=() kill_rounds=()
+
+forwards_due=() # the signals of `forward` that wait for the next scan. The command may survive them.
 
 # The length of a column is the number of commands that have an entry, so these need no loop.
 has_commands() { ((${#leader_of[@]} > 0)); }
@@ -137,9 +141,27 @@ scan() {
     kill_if_due
     n=${result[i]}
     # A command that still works may be starting a daemon that leaves the guard on purpose.
-    [[ ! ${ending_since[n]} ]] || sessions_of[n]=${result[i + 1]}
+    if [[ ${ending_since[n]} ]]; then sessions_of[n]=${result[i + 1]}; else drop_ended_sessions "$n" "${result[i + 1]}"; fi
     processes_of[n]=${result[i + 2]} targets_of[n]=${result[i + 3]}
+    [[ "${processes_of[n]} " != *" ${leader_of[n]} "* ]] || tree_of[n]=$now:${result[i + 1]}:${processes_of[n]}
   done
+}
+
+# Linux can reuse the number of a session without processes.
+drop_ended_sessions() { # drop_ended_sessions N PRESENT_SESSIONS
+  local session kept=${leader_of[$1]}
+  for session in ${sessions_of[$1]}; do
+    [[ $session == "${leader_of[$1]}" || "$2 " != *" $session "* ]] || kept+=" $session"
+  done
+  sessions_of[$1]=$kept
+}
+
+# Keeps the descendants with the command after the death of their parents. After ten seconds, Linux may have reused their ids.
+keep_descendants() { # keep_descendants N
+  local tree=${tree_of[$1]}
+  [[ $tree && ! ${ending_since[$1]} ]] && ((now - ${tree%%:*} < 1000)) || return
+  tree=${tree#*:}
+  sessions_of[$1]=${tree%:*} processes_of[$1]+=${tree#*:}
 }
 
 # Makes the next scan begin with the processes that start after this call.
@@ -163,6 +185,23 @@ signal_all() { # signal_all N SIGNAL
 
 expect_end() { # expect_end N
   ending_since[$1]=$now scan_at=0
+}
+
+signal_first_group() { # signal_first_group N SIGNAL
+  local pid=${leader_of[$1]}
+  [[ " ${sessions_of[$1]} " != *" $pid "* ]] || kill "-$2" -- "-$pid" || kill "-$2" "$pid"
+}
+
+# A signal that can end the command follows a scan, as in `terminate`.
+forward() { # forward N SIGNAL
+  if [[ $2 == WINCH ]]; then signal_first_group "$@"; else forwards_due[$1]+=" $2" scan_at=0; fi
+}
+
+send_forwards() { # send_forwards N
+  local signal
+  keep_descendants "$1"
+  for signal in ${forwards_due[$1]}; do signal_first_group "$1" "$signal"; done
+  unset "forwards_due[$1]"
 }
 
 drain() { # drain N
@@ -195,8 +234,8 @@ adopt() { # adopt N PID
 }
 
 finish() { # finish N
-  unset {leader,sessions,processes,targets,empty_scans}"_of[$1]"
-  unset {ending_since,draining_since,term_due,cancelled,kill_rounds,expiry}"[$1]"
+  unset {leader,sessions,tree,processes,targets,empty_scans}"_of[$1]"
+  unset {ending_since,draining_since,term_due,cancelled,kill_rounds,expiry,forwards_due}"[$1]"
   echo "empty $1"
 }
 
@@ -227,11 +266,12 @@ obey_for_command() {
   local pid=${leader_of[$2]}
   case $1 in
     start) start "${@:2}" ;;
-    forward) [[ " ${sessions_of[$2]} " != *" $pid "* ]] || kill "-$3" -- "-$pid" || kill "-$3" "$pid" ;;
+    forward) forward "$2" "$3" ;;
     notify) [[ " ${sessions_of[$2]} " != *" $pid "* ]] || kill "-$3" "$pid" ;;
     terminate) terminate "$2" ;;
     cancel) cancel "$2" ;;
     kill) kill_command "$2" ;;
+    keep) keep_descendants "$2" ;;
     drain) drain "$2" ;;
   esac
 }
@@ -341,6 +381,7 @@ check_processes() {
   scan_at=$((now + (scanned ? 100 : 1000)))
   for n in "${!leader_of[@]}"; do
     kill_if_due && return
+    [[ ! ${forwards_due[n]} ]] || send_forwards "$n"
     if [[ $scanned && ! ${processes_of[n]} ]]; then
       # One scan misses a child whose parent forks and exits during that scan.
       if ((++empty_scans_of[n] < 2)); then scan_at=0; else finish "$n"; fi

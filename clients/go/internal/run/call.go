@@ -91,7 +91,8 @@ func (c *call) validate() {
 	c.maxHold = c.durationIn("--max-hold", 0, time.Millisecond, 365*day, "1ms to 365d")
 	c.limit, c.permits = c.integer("--limit", 1), c.integer("--permits", 1)
 	c.duration("--timeout", 0)
-	if c.conflictStatus = c.integer("--conflict-exit-code", busy); c.conflictStatus < 0 || c.conflictStatus > 255 {
+	c.conflictStatus = c.integer("--conflict-exit-code", busy)
+	if c.conflictStatus < 0 || c.conflictStatus > 255 {
 		c.refuse("--conflict-exit-code is %d: give 0 to 255", c.conflictStatus)
 	}
 	if format := strings.ToLower(c.values["--output"]); c.has("--output") && format != "table" && format != "json" {

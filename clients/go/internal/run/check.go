@@ -15,9 +15,9 @@ import (
 type check struct {
 	call     *call
 	token    int64
-	due      <-chan time.Time // the next start, or the timeout of the running check
-	pid      int
-	failures int
+	due      <-chan time.Time // the next start, or the timeout of the running check; nil before the first and after the last
+	pid      int              // of the running check, or 0
+	failures int              // in a row
 }
 
 // checkWords returns nil if the script needs a shell, and there is none.
@@ -67,7 +67,8 @@ func (k *check) start() error {
 }
 
 func (k *check) exited(status int, holder *link) {
-	if k.pid = 0; status == 0 {
+	k.pid = 0
+	if status == 0 {
 		k.failures, k.due = 0, time.After(k.call.checkInterval)
 	} else {
 		k.finish(fmt.Sprint("exited with status ", status), holder)

@@ -3,6 +3,7 @@
 package run
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"math"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"time"
 	"unsafe"
 )
 
@@ -83,8 +85,7 @@ func (d *descendants) children() (found []int) {
 		if found, err := listedChildren(self); err == nil {
 			return found
 		}
-		list, _ := io.ReadAll(io.NewSectionReader(d.orphans, 0, math.MaxInt32)) // The caller searches again.
-		return pidsIn(list)
+		return d.adopted()
 	}
 	part := d.nextPart
 	d.nextPart = (part + partPids) % pidsMax
@@ -99,6 +100,15 @@ func (d *descendants) children() (found []int) {
 		}
 	}
 	return found
+}
+
+// adopted returns the orphans, and the children that the first thread has started. It needs /proc, but no new descriptor.
+func (d *descendants) adopted() []int {
+	if !d.hasProc {
+		return nil
+	}
+	list, _ := io.ReadAll(io.NewSectionReader(d.orphans, 0, math.MaxInt32)) // The caller searches again.
+	return pidsIn(list)
 }
 
 // searchesForAll returns the number of calls of children that together find each child.
@@ -137,6 +147,18 @@ func signalGroups(pids []int, s syscall.Signal) {
 			_ = syscall.Kill(-group, s) // The caller searches again.
 		}
 	}
+}
+
+// startOf returns the time at which a process began, on the clock of now. It returns 0 if /proc does not tell.
+func startOf(pid int) time.Duration {
+	const startField, unit = 19, 10 * time.Millisecond // counted from the field after the name
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	if len(fields) <= startField {
+		return 0
+	}
+	start, _ := strconv.ParseInt(fields[startField], 10, 64)
+	return time.Duration(start) * unit
 }
 
 func sessionOf(pid int) int {

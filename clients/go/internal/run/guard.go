@@ -23,19 +23,35 @@ const (
 
 var now = clock.System()
 
+// A guardPhase tells whether the guard must end a command if the holder fails.
+type guardPhase int
+
+const (
+	// The command has no process, before the grant and after its end. Next: guarding, at the first deadline.
+	unguarded guardPhase = iota
+	// The command may have a process. Next: overdue, or unguarded when it has ended.
+	guarding
+	// The deadline has passed, but a later one may be unread. Next: guarding if so, and otherwise unguarded.
+	overdue
+)
+
 // A guard is the process that the caller knows. It ends the command if the holder dies or hangs.
 type guard struct {
-	call        *call
-	link        *link
-	processes   *descendants
-	inherited   []int // the children that the caller had before it became this program
-	holder      int
-	status      *syscall.WaitStatus // of the holder; nil while it runs
-	check       *check
-	deadline    <-chan time.Time // is nil unless the command may have a process
-	isOverdue   bool
-	failure     string
-	interrupted atomic.Bool
+	call      *call
+	link      *link
+	processes *descendants
+	inherited []int // the children that the caller had before it became this program
+	check     *check
+
+	// After the start, exactly one of these is set.
+	holder int                 // until the guard has reaped it
+	status *syscall.WaitStatus // of the holder
+
+	phase    guardPhase
+	deadline <-chan time.Time // is nil exactly in unguarded
+	failure  string           // is set if the guard has killed the command at the deadline
+
+	interrupted atomic.Bool // SIGINT has arrived. Only this field belongs to two goroutines.
 }
 
 func guardHolder(self string, arguments []string, c *call, caller Signals) (err error) {
@@ -54,7 +70,9 @@ func guardHolder(self string, arguments []string, c *call, caller Signals) (err 
 	for received := g.link.received; received != nil || g.status == nil; {
 		select {
 		case m, isOpen := <-received:
-			if g.handle(m); !isOpen {
+			if isOpen {
+				g.handle(m)
+			} else {
 				received = nil
 			}
 		case <-children:
@@ -98,20 +116,20 @@ func (g *guard) passOn(signals chan os.Signal) {
 func (g *guard) handle(m message) {
 	switch m.kind {
 	case deadlineMessage:
-		g.deadline, g.isOverdue = time.After(time.Duration(m.number)-guardMargin-quickTick-now()), false
+		g.phase, g.deadline = guarding, time.After(time.Duration(m.number)-guardMargin-quickTick-now())
 		go g.link.send(seenMessage, m.number) // A full socket must not block the deadline.
 	case startedMessage:
 		g.check.begin(m.number)
 	case doneMessage:
-		g.deadline = nil
+		g.phase, g.deadline = unguarded, nil
 		g.check.stop()
 	}
 }
 
 // expire first leaves a moment for the messages that have arrived while this process was stopped.
 func (g *guard) expire() {
-	if !g.isOverdue {
-		g.deadline, g.isOverdue = time.After(quickTick), true
+	if g.phase == guarding {
+		g.phase, g.deadline = overdue, time.After(quickTick)
 		return
 	}
 	g.failure = fmt.Sprintf(notRenewed, g.call.subject())
@@ -148,11 +166,11 @@ func (g *guard) killAll() {
 			empty, pause = -1, min(pause+pause/4, time.Second)
 		}
 	}
-	g.deadline = nil
+	g.phase, g.deadline = unguarded, nil
 }
 
 func (g *guard) finish() error {
-	if g.deadline != nil {
+	if g.phase != unguarded {
 		g.killAll()
 		return exit{lost, holderDied}
 	}

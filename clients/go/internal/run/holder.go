@@ -4,6 +4,7 @@ package run
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,20 +20,38 @@ import (
 
 const holderName = "grant-holder"
 
+// A holderPhase tells what has become of the wait for the grant.
+type holderPhase int
+
+const (
+	// The holder waits for the grant, or the cluster has refused it. Next: cancelled or granted.
+	waiting holderPhase = iota
+	// A signal or the guard's death has ended the wait. The holder releases a grant that still arrives.
+	cancelled
+	// A supervisor has taken over the guard's messages, and the holder releases the grant after it.
+	granted
+)
+
 // A holder acquires the grant, lets a supervisor run the command, and releases the grant.
 type holder struct {
-	*supervisor
-	extras    config.Run
-	refusal   error // the client's last, which it does not return for a job
-	cancelled error // is set if the guard has ended the wait
-	hasRun    bool
+	call        *call
+	guard       *link
+	descendants *descendants
+	children    chan os.Signal // gets SIGCHLD
+	blocked     uint64         // the signals that the command must find blocked
+	extras      config.Run
+
+	phase      holderPhase
+	refusal    error       // the client's last, which it does not return for a job. Read it only after the client's call.
+	reason     error       // is set exactly in cancelled
+	supervisor *supervisor // is set exactly in granted
 }
 
 func hold(c *call, guard *link, caller Signals) (err error) {
-	h := &holder{supervisor: &supervisor{call: c, guard: guard, blocked: caller.Blocked}}
+	h := &holder{call: c, guard: guard, blocked: caller.Blocked}
 	_, h.children = caller.catch()                             // systemd and pkill send this process copies of the guard's signals.
 	_ = os.WriteFile("/proc/self/comm", []byte(holderName), 0) // Otherwise ps calls it "exe".
-	if h.processes, err = adoptOrphans(); err != nil {
+	if h.descendants, err = adoptOrphans(); err != nil {
 		return err
 	}
 	owner := c.values["--owner"]
@@ -52,9 +71,9 @@ func hold(c *call, guard *link, caller Signals) (err error) {
 	}
 	err = h.acquireAndRun(client)
 	switch {
-	case h.cancelled != nil:
-		return h.cancelled
-	case h.hasRun:
+	case h.phase == cancelled:
+		return h.reason
+	case h.phase == granted:
 		return h.outcome(err)
 	case err == nil:
 		return h.skip(h.refusal)
@@ -65,15 +84,15 @@ func hold(c *call, guard *link, caller Signals) (err error) {
 // connect obeys the guard meanwhile, because a file of the settings can be a pipe without a writer.
 func (h *holder) connect(owner string) (*lockstep.Client, error) {
 	var client *lockstep.Client
-	ended := make(chan error)
+	returned := make(chan error)
 	go func() {
 		var err error
 		client, err = connect(h.call, owner, &h.extras, durationMax)
-		ended <- err
+		returned <- err
 	}()
 	for {
 		select {
-		case err := <-ended:
+		case err := <-returned:
 			return client, err
 		case m, isOpen := <-h.guard.received:
 			if err := h.cancellation(m, isOpen); err != nil {
@@ -86,17 +105,18 @@ func (h *holder) connect(owner string) (*lockstep.Client, error) {
 func (h *holder) acquireAndRun(client *lockstep.Client) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	granted, finished, ended := make(chan *lockstep.Grant), make(chan error), make(chan error)
+	grants, finished, returned := make(chan *lockstep.Grant), make(chan error), make(chan error)
 	progress, erase := time.NewTimer(durationMax), func() {}
 	queued := sync.OnceFunc(func() { progress.Reset(time.Second) })
 	h.extras.Refused = func(err error) {
-		if h.refusal = err; errors.Is(err, lockstep.ErrBusy) {
+		h.refusal = err
+		if errors.Is(err, lockstep.ErrBusy) {
 			queued()
 		}
 	}
 	go func() {
-		ended <- h.call.underGrant(ctx, client, func(_ context.Context, grant *lockstep.Grant) error {
-			granted <- grant
+		returned <- h.call.underGrant(ctx, client, func(_ context.Context, grant *lockstep.Grant) error {
+			grants <- grant
 			return <-finished
 		})
 	}()
@@ -105,23 +125,42 @@ func (h *holder) acquireAndRun(client *lockstep.Client) error {
 		case <-progress.C:
 			erase = sync.OnceFunc(showProgress("waiting for " + h.call.subject()))
 		case m, isOpen := <-received:
-			if h.cancelled = h.cancellation(m, isOpen); h.cancelled != nil {
-				received = nil
+			if reason := h.cancellation(m, isOpen); reason != nil {
+				h.phase, h.reason, received = cancelled, reason, nil
 				cancel()
 			}
-		case grant := <-granted:
+		case grant := <-grants:
 			progress.Stop()
 			erase()
-			if received, h.hasRun = nil, h.cancelled == nil; h.hasRun {
-				h.supervise(grant)
-				h.extras.Result = h.result()
+			received = nil
+			if h.phase == waiting {
+				h.run(grant)
 			}
 			finished <- nil
-		case err := <-ended:
+		case err := <-returned:
 			erase()
 			return err
 		}
 	}
+}
+
+// run returns when no process of the command is left.
+func (h *holder) run(grant *lockstep.Grant) {
+	h.phase, h.supervisor = granted, newSupervisor(h.call, grant.Remaining, h.guard.send)
+	launch := func() (processes, error) {
+		runID := rand.Text()
+		first, err := startProgram(h.call.words, h.call.variables(grant, runID), standardFiles, h.blocked)
+		if err != nil {
+			return nil, err
+		}
+		return newCommand(h.descendants, first, runID), nil
+	}
+	if h.supervisor.start(launch) {
+		h.guard.send(startedMessage, grant.Token())
+		h.supervisor.supervise(h.guard.received, grant.Lost(), h.children)
+	}
+	h.guard.send(doneMessage, 0)
+	h.extras.Result = h.supervisor.result()
 }
 
 // cancellation returns nil unless the message ends the wait.
@@ -145,7 +184,8 @@ func (h *holder) skip(err error) error {
 	if refusal.Is(lockstep.ErrBusy) {
 		var problem struct{ Holder struct{ Owner string } }
 		_ = json.Unmarshal(refusal.Problem, &problem) // The end of a wait names no holder.
-		if status, reason = h.call.conflictStatus, "is busy"; problem.Holder.Owner != "" {
+		status, reason = h.call.conflictStatus, "is busy"
+		if problem.Holder.Owner != "" {
 			reason += " (held by " + problem.Holder.Owner + ")"
 		}
 		if h.call.verb == "once" {
@@ -166,18 +206,19 @@ func (h *holder) skip(err error) error {
 
 // outcome combines the end of the command with the failure of the release.
 func (h *holder) outcome(release error) error {
+	failure, status := h.supervisor.failure, h.supervisor.status
 	completes := h.call.verb == "once" && h.extras.Result == succeeded
 	switch isLost := errors.Is(release, lockstep.ErrLost); {
 	case release != nil && completes:
 		cause := exitOf(release)
 		return exit{cause.status, "the command succeeded, but could not complete the period, so it may run again: " + cause.message}
-	case isLost && h.failure == "":
-		return exit{lost, fmt.Sprintf("the command exited with status %d, but %s was lost by then: check for an overlap", h.status, h.call.subject())}
+	case isLost && failure == "":
+		return exit{lost, fmt.Sprintf("the command exited with status %d, but %s was lost by then: check for an overlap", status, h.call.subject())}
 	case !isLost && errors.Is(release, lockstep.ErrAfterWork):
 		warn("could not release %s, so it will expire: %s", h.call.subject(), exitOf(release).message)
 	}
-	if h.failure != "" {
-		return exit{lost, h.failure}
+	if failure != "" {
+		return exit{lost, failure}
 	}
-	return exit{status: h.status}
+	return exit{status: status}
 }

@@ -89,7 +89,8 @@ command. The command gets LOCKSTEP_LOCK_NAME and LOCKSTEP_LOCK_TOKEN in its envi
 func parse(arguments []string) (*call, error) {
 	c := &call{values: map[string]string{}}
 	if len(arguments) > 0 && slices.Contains([]string{"help", "-h", "--help"}, arguments[0]) {
-		if c.wantsHelp, arguments = true, arguments[1:]; len(arguments) == 0 {
+		c.wantsHelp, arguments = true, arguments[1:]
+		if len(arguments) == 0 {
 			return c, nil
 		}
 	}
@@ -105,7 +106,8 @@ func parse(arguments []string) (*call, error) {
 			names, rest = append(names, word), rest[1:]
 		}
 	}
-	if c.wantsHelp = c.wantsHelp || c.has("--help"); c.wantsHelp {
+	c.wantsHelp = c.wantsHelp || c.has("--help")
+	if c.wantsHelp {
 		return c, nil
 	}
 	switch words := max(0, len(rest)-1); {
@@ -152,7 +154,8 @@ func (c *call) readOption(word string, rest []string) []string {
 	case c.has(found.name):
 		c.refuseWithHint("option %s should be specified only once", title)
 	case found.label == "":
-		if value = strings.ToLower(value); value != "" && value != "true" && value != "false" {
+		value = strings.ToLower(value)
+		if value != "" && value != "true" && value != "false" {
 			c.refuseWithHint("invalid value for option %s: it takes no value", title)
 		}
 	case hasValue:

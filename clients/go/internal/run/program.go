@@ -21,9 +21,10 @@ func findProgram(name string) (string, error) {
 	candidates := []string{name}
 	if !strings.Contains(name, "/") {
 		folders, isSet := os.LookupEnv("PATH")
-		if candidates = nil; !isSet {
+		if !isSet {
 			folders = "/bin:/usr/bin"
 		}
+		candidates = nil
 		for folder := range strings.SplitSeq(folders, ":") {
 			if path := cmp.Or(folder, ".") + "/" + name; isFile(path) {
 				candidates = append(candidates, path)
@@ -67,7 +68,8 @@ func startProgram(words []string, variables map[string]string, files []uintptr, 
 	attributes := &syscall.ProcAttr{Env: environment, Files: files, Sys: &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}}
 	runtime.LockOSThread() // The child inherits the mask of this thread.
 	defer runtime.UnlockOSThread()
-	defer setMask(setMask(blocked))
+	ownMask := setMask(blocked)
+	defer setMask(ownMask)
 	pid, err := syscall.ForkExec(path, words, attributes)
 	if err == syscall.ENOEXEC && exists(shell) {
 		pid, err = syscall.ForkExec(shell, append([]string{shell, path}, words[1:]...), attributes)

@@ -31,7 +31,8 @@ func connect(c *call, owner string, extras *config.Run, timeoutMax time.Duration
 	}
 	client, err := lockstep.New(lockstep.WithOwner(owner), lockstep.WithLogger(nil), func(s *config.Config) {
 		s.Run, s.Timeout = extras, min(timeout, timeoutMax)
-		if s.Endpoints = cmp.Or(variable("LOCKSTEP_ENDPOINTS"), file.values["endpoints"], s.Endpoints); c.has("--endpoints") {
+		s.Endpoints = cmp.Or(variable("LOCKSTEP_ENDPOINTS"), file.values["endpoints"], s.Endpoints)
+		if c.has("--endpoints") {
 			s.Endpoints = c.values["--endpoints"] // An empty value must not select another cluster.
 		}
 		s.Certificates = cmp.Or(c.values["--certs"], s.Certificates, file.resolve(file.values["certs"]))
@@ -39,7 +40,8 @@ func connect(c *call, owner string, extras *config.Run, timeoutMax time.Duration
 		if c.has("--auth-token-file") {
 			s.Token = ""
 		}
-		if extras.Socket = c.values["--socket"]; c.has("--socket") {
+		extras.Socket = c.values["--socket"]
+		if c.has("--socket") {
 			s.Endpoints, s.Certificates, s.Token, s.TokenFile = "http://127.0.0.1", "", "", ""
 		}
 	})

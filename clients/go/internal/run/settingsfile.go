@@ -81,7 +81,8 @@ func (f *settingsFile) read(text string) error {
 			continue
 		}
 		for (len(line)-len(strings.TrimRight(line, `\`)))%2 == 1 {
-			if line, i = line[:len(line)-1], i+1; i < len(lines) {
+			line, i = line[:len(line)-1], i+1
+			if i < len(lines) {
 				line += strings.TrimLeft(lines[i], " \t\f")
 			}
 		}
@@ -90,7 +91,8 @@ func (f *settingsFile) read(text string) error {
 		name, value := plainName(parts[1]), unquote(value)
 		// A path counts as it is written if only that file exists.
 		_, literal, _ := strings.Cut(lines[first], "=")
-		if literal = strings.TrimSpace(literal); f.namesFile(name, literal) && !(isValid && f.namesFile(name, value)) {
+		literal = strings.TrimSpace(literal)
+		if f.namesFile(name, literal) && !(isValid && f.namesFile(name, value)) {
 			value, isValid, i = literal, true, first
 		}
 		if !isValid {

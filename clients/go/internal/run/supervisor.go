@@ -3,24 +3,19 @@
 package run
 
 import (
-	"bytes"
 	"cmp"
-	"crypto/rand"
-	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
-
-	lockstep "lockstep.invalid/lockstep/clients/go"
 )
 
 const (
 	killMargin    = 500 * time.Millisecond // between SIGKILL and the end of the grant
 	termMarginMin = 600 * time.Millisecond // between SIGTERM and the end of the grant
 	termGrace     = 5 * time.Second        // between SIGTERM and SIGKILL while the grant is safe
+	drainTime     = time.Second            // for the other processes to follow the first one
 	// Timers stop while the machine sleeps, so the supervisor reads the clock at this interval.
 	tick      = 200 * time.Millisecond
 	quickTick = 10 * time.Millisecond
@@ -28,92 +23,148 @@ const (
 	succeeded = "success"
 )
 
-// A supervisor runs the command, and ends it before its grant. All times are those of now.
+// A phase tells how far the command is. The reasons to stop it can arise in any phase.
+type phase int
+
+const (
+	// No process has started. Next: running, unless the grant is in doubt or the program cannot start.
+	starting phase = iota
+	// The first process runs. Next: draining or ended.
+	running
+	// The first process has exited, and the others have drainTime to follow. Next: outlived or ended.
+	draining
+	// Processes have outlived the first one. The supervisor has named or terminated them. Next: ended.
+	outlived
+	// No process is left, so the holder may release the grant.
+	ended
+)
+
+// processes are those of a command that has started. Tests replace the type command.
+type processes interface {
+	poll() state
+	members() []int
+	signalFirst(syscall.Signal) // only in the phase running
+	signalGroup(syscall.Signal) // only in the phase running
+	signalAll(syscall.Signal)
+}
+
+// A supervisor decides when the command gets which signal, so that it ends before its grant.
+// Only the holder's main goroutine uses it. All times are those of now.
 type supervisor struct {
 	call      *call
-	guard     *link
-	processes *descendants
-	children  chan os.Signal
-	blocked   uint64
+	remaining func() time.Duration            // of the grant
+	tellGuard func(kind string, number int64) // sends a message
 
-	runID    string
-	first    int          // the first process of the command; 0 after its exit
-	status   int          // of that process
-	sessions map[int]bool // those that belong to the command, whatever their environment
-	daemons  []int        // the children that had left the command at the last search
+	phase     phase
+	processes processes     // is nil in starting
+	status    int           // of the first process, from draining on; or of a failed start
+	drainedAt time.Duration // the end of draining; has no meaning in other phases
 
-	end, offered                   time.Duration // of the grant: the one that the guard has seen, and the newest
-	maxHoldAt, leftoversAt, killAt time.Duration
-	daemonsSince                   time.Duration
-	expired, terminating           bool
-	interruption                   syscall.Signal
-	failure, stopCause             string
+	// The end of the grant: the one that the guard has confirmed, and the one that it was told last.
+	// Both only grow, and end <= offered. While they differ, the supervisor offers no further one.
+	end, offered time.Duration
+
+	maxHoldAt time.Duration // is never without --max-hold, and after it has passed
+	killAt    time.Duration // From then on, each step sends SIGKILL. It only moves to earlier times.
+
+	// Each of these stands for one SIGTERM to all processes, and stays set.
+	expired     bool // at the deadline. It sets no killAt, so a renewal gives the command more time.
+	terminating bool // for another reason. It has set killAt.
+
+	interruption syscall.Signal // the last signal that has asked the command to end, or 0
+	// The first reason for the exit status 76, as a message and as a word of the result. Both or neither are set.
+	failure, stopCause string
+}
+
+func newSupervisor(c *call, remaining func() time.Duration, tellGuard func(string, int64)) *supervisor {
+	s := &supervisor{call: c, remaining: remaining, tellGuard: tellGuard, maxHoldAt: now() + cmp.Or(c.maxHold, never), killAt: never}
+	s.offer()
+	s.end = s.offered
+	return s
+}
+
+// start reports whether the command runs.
+func (s *supervisor) start(launch func() (processes, error)) bool {
+	if now() >= s.termAt() {
+		s.fail("doubt", notRenewed)
+		return false
+	}
+	started, err := launch()
+	if err != nil {
+		s.status = report(err)
+		return false
+	}
+	s.phase, s.processes = running, started
+	return true
 }
 
 // supervise returns when no process of the command is left.
-func (s *supervisor) supervise(grant *lockstep.Grant) {
-	defer s.guard.send(doneMessage, 0)
-	s.maxHoldAt, s.leftoversAt, s.killAt = now()+cmp.Or(s.call.maxHold, never), never, never
-	s.offer(grant)
-	if s.end = s.offered; now() >= s.termAt() {
-		s.fail("doubt", notRenewed)
-		return
-	}
-	s.runID = rand.Text()
-	first, err := startProgram(s.call.words, s.call.variables(grant, s.runID), standardFiles, s.blocked)
-	if err != nil {
-		s.status = report(err)
-		return
-	}
-	s.first, s.sessions = first, map[int]bool{first: true}
-	s.guard.send(startedMessage, grant.Token())
-	timer, received, isLost := time.NewTimer(0), s.guard.received, grant.Lost()
-	for {
+func (s *supervisor) supervise(received <-chan message, isLost <-chan struct{}, children <-chan os.Signal) {
+	for timer := time.NewTimer(0); s.phase != ended; timer.Reset(s.pause()) {
 		select {
 		case m, isOpen := <-received:
-			if s.handle(m); !isOpen {
+			if isOpen {
+				s.handle(m)
+			} else {
 				received = nil
-				s.fail("killed", "was killed while it held %s, so the command was killed too")
-				s.killAt = min(s.killAt, now())
+				s.guardDied()
 			}
-		case <-isLost: // After a forced release, the next holder may already work.
+		case <-isLost:
 			isLost = nil
-			s.fail("doubt", "lost %s, and killed the command: it expired, or somebody released it by force")
-			s.killAt = min(s.killAt, now())
-		case <-s.children:
+			s.grantLost()
+		case <-children:
 		case <-timer.C:
 		}
-		if s.isEmpty() {
-			break
-		}
-		s.meetDeadlines()
-		s.offer(grant)
-		timer.Reset(s.pause())
+		s.step()
 	}
+}
+
+// step follows each event, and each pause.
+func (s *supervisor) step() {
+	found := s.processes.poll()
+	if found.hasExited && s.phase == running {
+		s.phase, s.status, s.drainedAt = draining, found.status, now()+drainTime
+	}
+	if found.hasEnded {
+		s.finish(found.daemons)
+		return
+	}
+	s.meetDeadlines()
+	s.offer()
+}
+
+func (s *supervisor) finish(daemons []int) {
+	s.phase = ended
 	// A command is not a success if a signal has ended the work that it left to its children.
 	if s.status == 0 && s.terminating && s.interruption != 0 {
 		s.status = 128 + int(s.interruption)
+	}
+	if s.call.verb == "elect" && len(daemons) > 0 {
+		warn("processes have left the command, and keep running without %s: %s. Run a server in the foreground",
+			s.call.subject(), formatPids(daemons))
 	}
 }
 
 // offer tells the guard of a renewal. It counts only after the guard has
 // seen it, because a stopped guard can neither pass on signals nor guard.
-func (s *supervisor) offer(grant *lockstep.Grant) {
+func (s *supervisor) offer() {
 	// The clock comes first: a pause between the two readings then makes the end earlier.
-	if end := now() + grant.Remaining(); s.offered == s.end && end > s.end+quickTick {
+	end := now() + s.remaining()
+	if s.offered == s.end && end > s.end+quickTick {
 		s.offered = end
-		s.guard.send(deadlineMessage, int64(end))
+		s.tellGuard(deadlineMessage, int64(end))
 	}
 }
 
 func (s *supervisor) termAt() time.Duration { return s.end - max(s.call.ttl/4, termMarginMin) }
 
+// pause returns the time until the next step.
 func (s *supervisor) pause() time.Duration {
 	t := now()
 	switch {
 	case t >= s.killAt: // Many rounds mean a process of another user, or one that hangs in the kernel.
 		return min(tick, quickTick+max(0, t-s.killAt-time.Second)/4)
-	case !s.expired && s.termAt()-t < 2*tick, s.first == 0 && s.leftoversAt != never:
+	case !s.expired && s.termAt()-t < 2*tick, s.phase == draining:
 		return quickTick
 	}
 	return min(tick, min(s.end-killMargin, s.killAt, s.maxHoldAt)-t)
@@ -122,26 +173,32 @@ func (s *supervisor) pause() time.Duration {
 func (s *supervisor) meetDeadlines() {
 	t := now()
 	if t >= s.termAt() && !s.expired {
-		if s.expired = true; s.offered > s.end {
-			s.fail("doubt", "was stopped for too long, so it has ended the command and given up %s")
-		}
-		s.fail("doubt", notRenewed)
-		s.signalAll(syscall.SIGTERM)
+		s.expire()
 	}
 	if t >= s.maxHoldAt {
 		s.maxHoldAt = never
 		s.giveUp("max-hold", "it has run for its --max-hold of "+formatDuration(s.call.maxHold))
 	}
-	if t >= s.leftoversAt {
-		s.leftoversAt = never
+	if s.phase == draining && t >= s.drainedAt {
+		s.phase = outlived
 		s.handleLeftovers()
 	}
 	if t >= s.end-killMargin {
 		s.killAt = min(s.killAt, t)
 	}
 	if t >= s.killAt {
-		s.signalAll(syscall.SIGKILL)
+		s.processes.signalAll(syscall.SIGKILL)
 	}
+}
+
+func (s *supervisor) expire() {
+	s.expired = true
+	if s.offered > s.end {
+		s.fail("doubt", "was stopped for too long, so it has ended the command and given up %s")
+	} else {
+		s.fail("doubt", notRenewed)
+	}
+	s.processes.signalAll(syscall.SIGTERM)
 }
 
 func (s *supervisor) handle(m message) {
@@ -156,6 +213,17 @@ func (s *supervisor) handle(m message) {
 	}
 }
 
+func (s *supervisor) guardDied() {
+	s.fail("killed", "was killed while it held %s, so the command was killed too")
+	s.killAt = min(s.killAt, now())
+}
+
+// grantLost leaves no grace. After a forced release, the next holder may already work.
+func (s *supervisor) grantLost() {
+	s.fail("doubt", "lost %s, and killed the command: it expired, or somebody released it by force")
+	s.killAt = min(s.killAt, now())
+}
+
 // passOn sends the signals of a terminal to the whole process group. The
 // others have a meaning only for the program itself, and would end its children.
 func (s *supervisor) passOn(signal syscall.Signal) {
@@ -166,13 +234,13 @@ func (s *supervisor) passOn(signal syscall.Signal) {
 	switch {
 	case signal == syscall.SIGTSTP:
 		note("cannot suspend while it holds %s: end it with Ctrl-C", s.call.subject())
-	case s.first == 0 && isInterruption:
+	case s.phase != running && isInterruption:
 		s.terminate()
-	case s.first == 0:
+	case s.phase != running:
 	case isInterruption || signal == syscall.SIGWINCH:
-		_ = syscall.Kill(-s.first, signal) // The process may belong to another user.
+		s.processes.signalGroup(signal)
 	default:
-		_ = syscall.Kill(s.first, signal)
+		s.processes.signalFirst(signal)
 	}
 }
 
@@ -181,15 +249,13 @@ func (s *supervisor) handleLeftovers() {
 		s.terminate()
 		return
 	}
-	pids := strings.Trim(fmt.Sprint(s.processes.below(s.hasLeft)), "[]")
-	note("the command has exited; keeping %s until its processes end: %s", s.call.subject(), pids)
+	note("the command has exited; keeping %s until its processes end: %s", s.call.subject(), formatPids(s.processes.members()))
 }
 
+// giveUp also ends a command that has survived the SIGTERM of an outage.
 func (s *supervisor) giveUp(cause, reason string) {
-	if s.failure == "" {
-		s.fail(cause, "stopped the command and gave up %s, because "+reason)
-		s.terminate()
-	}
+	s.fail(cause, "stopped the command and gave up %s, because "+reason)
+	s.terminate()
 }
 
 func (s *supervisor) fail(cause, format string) {
@@ -201,57 +267,8 @@ func (s *supervisor) fail(cause, format string) {
 func (s *supervisor) terminate() {
 	if !s.terminating {
 		s.terminating, s.killAt = true, min(s.killAt, now()+termGrace)
-		s.signalAll(syscall.SIGTERM)
+		s.processes.signalAll(syscall.SIGTERM)
 	}
-}
-
-func (s *supervisor) signalAll(signal syscall.Signal) {
-	var pids []int
-	if s.first != 0 {
-		pids = append(pids, s.first)
-	}
-	if signal == syscall.SIGKILL && !s.processes.hasProc {
-		signalGroups(pids, signal) // The search takes long.
-	}
-	pids = append(pids, s.processes.below(s.hasLeft)...)
-	for _, pid := range pids {
-		s.sessions[sessionOf(pid)] = true // The death of its parent must not make it a daemon.
-	}
-	signalGroups(pids, signal)
-}
-
-// hasLeft reports whether an orphan is a daemon that has left the command. It
-// and all its descendants then have a new session, and lack the id.
-func (s *supervisor) hasLeft(pid int) bool {
-	if !s.processes.hasProc || s.sessions[sessionOf(pid)] {
-		return false
-	}
-	environment, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid))
-	if bytes.Contains(environment, []byte(s.runID)) || errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-		return false
-	}
-	children, _ := listedChildren(pid) // The process may have exited.
-	return !slices.ContainsFunc(children, func(child int) bool { return !s.hasLeft(child) })
-}
-
-func (s *supervisor) isEmpty() bool {
-	hasChildren := reap(0, func(pid int, status syscall.WaitStatus) {
-		if pid == s.first {
-			s.first, s.status, s.leftoversAt = 0, statusOf(status), now()+time.Second
-		}
-	})
-	if !hasChildren || s.first != 0 || !s.processes.hasProc {
-		return !hasChildren
-	}
-	// A process has no environment while it starts a program or exits, so one search is not enough.
-	children := s.processes.children()
-	if slices.ContainsFunc(children, func(child int) bool { return !s.hasLeft(child) }) {
-		children = nil
-	}
-	if children == nil || !slices.Equal(children, s.daemons) {
-		s.daemons, s.daemonsSince = children, now()
-	}
-	return children != nil && now()-s.daemonsSince >= tick
 }
 
 // result returns the value of Lockstep-Result.
@@ -264,3 +281,5 @@ func (s *supervisor) result() string {
 	}
 	return succeeded
 }
+
+func formatPids(pids []int) string { return strings.Trim(fmt.Sprint(pids), "[]") }

@@ -58,7 +58,12 @@ sealed interface Event {
   record Cancelled(long command) implements OfCommand {}
 
   /** The first process of the command has exited. */
-  record Exited(long command, int status) implements OfCommand {}
+  record Exited(long command, int status) implements OfCommand {
+    /** Whether a signal has ended that process, or the program whose status it has passed on. */
+    boolean followsSignal() {
+      return status > 128 && status <= 128 + 64;
+    }
+  }
 
   /** A deadline has passed, so the guard has signalled the command or has not let it begin. */
   record Expired(long command) implements OfCommand {}

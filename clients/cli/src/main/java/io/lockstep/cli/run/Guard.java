@@ -86,8 +86,8 @@ abstract sealed class Guard implements AutoCloseable permits ScriptGuard, JvmGua
 
   abstract void killCommand(long command);
 
-  /** Tells the guard that the first process of the command has exited. */
-  abstract void drain(long command);
+  /** Tells the guard of an exit. After a signal, the orphans stay with the command. */
+  abstract void drain(Event.Exited exit);
 
   /** A stopped guard would miss its deadlines. */
   abstract void continueIfStopped();

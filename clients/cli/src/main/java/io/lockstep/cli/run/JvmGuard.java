@@ -178,8 +178,8 @@ final class JvmGuard extends Guard {
   }
 
   @Override
-  void drain(long command) {
-    // This guard has reported the exit itself.
+  void drain(Event.Exited exit) {
+    // This guard has reported the exit itself, and keeps each process that it has seen.
   }
 
   @Override

@@ -181,8 +181,11 @@ final class ScriptGuard extends Guard {
   }
 
   @Override
-  void drain(long command) {
-    send("drain " + command);
+  void drain(Event.Exited exit) {
+    if (exit.followsSignal()) {
+      send("keep " + exit.command());
+    }
+    send("drain " + exit.command());
   }
 
   @Override

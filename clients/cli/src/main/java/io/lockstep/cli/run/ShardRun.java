@@ -45,7 +45,7 @@ final class ShardRun {
       guard.startCommand(number, ready.startPipe(), shard.name(), shard.token(), variables);
     } else if (event instanceof Event.Exited exit) {
       status = exit.status();
-      guard.drain(number);
+      guard.drain(exit);
     } else if (event instanceof Event.Cancelled || event instanceof Event.Expired) {
       cancelledAt = cancelled ? cancelledAt : System.nanoTime();
       cancelled = true;

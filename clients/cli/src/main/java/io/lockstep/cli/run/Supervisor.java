@@ -25,6 +25,7 @@ final class Supervisor {
   private boolean renewed;
   private boolean empty;
   private boolean terminating;
+  private boolean gaveUp;
   private Event.@Nullable Signal interruption;
   private @Nullable String failure;
   private String stopCause = "doubt";
@@ -82,13 +83,18 @@ final class Supervisor {
     }
   }
 
+  /** The watchdog also ends a command that has survived the SIGTERM of an outage. */
   private void checkWatchdog(Watchdog watchdog) {
-    String reason = failure == null && !empty ? watchdog.check() : null;
-    if (reason != null) {
+    String reason = gaveUp || empty ? null : watchdog.check();
+    if (reason == null) {
+      return;
+    }
+    gaveUp = true;
+    if (failure == null) {
       failure = "stopped the command and gave up " + subject + ", because " + reason;
       stopCause = watchdog.cause();
-      terminateLeftovers();
     }
+    terminateLeftovers();
   }
 
   /** The reason for which the command was stopped, if the grant was not safe. */
@@ -122,7 +128,7 @@ final class Supervisor {
       empty = true;
     } else if (event instanceof Event.Exited exited) {
       exit = exited;
-      guard.drain(Guard.ONLY_COMMAND);
+      guard.drain(exited);
     } else if (event instanceof Event.Waiting waiting) {
       handleLeftovers(waiting.processes());
     } else if (event instanceof Event.GraceOver) {

@@ -78,7 +78,7 @@ class GuardTest {
       guard.adoptCommand();
       guard.setDeadline(() -> remaining, TTL);
       guard.startCommand("name", 1, "");
-      guard.drain(Guard.ONLY_COMMAND);
+      guard.drain(new Event.Exited(Guard.ONLY_COMMAND, 0));
       Event event = events.take();
       return event instanceof Event.Waiting ? events.take() : event;
     } finally {

@@ -1,0 +1,222 @@
+package io.lockstep.system.clients.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.conformance.FaultProxy;
+import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.Tools;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The children of real programs do not work beside the next holder, unless they are daemons. */
+@InGroup(Group.CLIENT_FAULTS)
+@ExtendWith(LockstepExtension.class)
+@ParameterizedClass
+@EnumSource(Runner.class)
+class ChildrenIT {
+  /** PostgreSQL refuses to run as root. */
+  private static final String POSTGRES =
+      """
+      set -e
+      bin=$(printf '%s\\n' /usr/lib/postgresql/*/bin | tail -n 1) user=(setpriv)
+      ((EUID != 0)) || user+=(--reuid nobody --regid nogroup --clear-groups)
+      chmod 777 .
+      "${user[@]}" "$bin/initdb" --no-sync --locale C -A trust -U test data
+      exec lockstep elect "$1" -- "${user[@]}" "$bin/postgres" -D data -h 127.0.0.1 -p "$2" -k ''
+      """;
+
+  private static final String NGINX =
+      """
+      echo 'pid nginx.pid; error_log stderr; events {}' > nginx.conf
+      exec lockstep elect "$1" -- /usr/sbin/nginx -e stderr -p "$PWD" -c nginx.conf -g "$2"
+      """;
+
+  private static final String WARNING = "warning: processes have left the command";
+
+  private final List<ProcessHandle> toKill = new ArrayList<>();
+  @Parameter private Runner runner;
+  @TempDir private Path folder;
+  private String endpoint;
+  private String name;
+
+  @BeforeEach
+  void connect(LockstepNode node) throws IOException {
+    endpoint = node.endpoint();
+    name = "children/" + folder.getFileName();
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  @AfterEach
+  void killProcessesThatAreLeft() {
+    for (ProcessHandle process : toKill) {
+      List<ProcessHandle> children = process.descendants().toList();
+      process.destroyForcibly();
+      children.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  /** A login shell has a new session and a new environment. */
+  @ParameterizedTest
+  @ValueSource(strings = {"su", "runuser"})
+  void scriptOfALoginShellEndsBeforeTheRelease(String program) throws Exception {
+    Tools.requireRoot();
+    Tools.require(program, "util-linux");
+    String script =
+        """
+        chmod 777 .
+        echo "cd $PWD; exec 8< pipe 9> running; flock 9; cat <&8 & echo started; wait" > work
+        PATH=$PATH:/usr/sbin exec lockstep lock "$1" -- "$2" -l nobody -s /bin/sh -c "sh $PWD/work"
+        """;
+    try (Job job = runner.shell(folder, endpoint, script, name, program).awaitOutput("started")) {
+      assertTrue(job.hasProcesses());
+      job.signal("TERM");
+      job.assertStatus(143);
+      assertFalse(job.hasProcesses());
+    }
+  }
+
+  /** A backend has a session of its own, and overwrites its environment with its title. */
+  @Test
+  void busyBackendKeepsTheLeadershipAfterTheDeathOfPostgres() throws Exception {
+    Tools.require("psql", "postgresql");
+    String port = LocalCluster.freePorts(1).getFirst().toString();
+    String query =
+        """
+        exec psql -X -h 127.0.0.1 -p "$1" -U test postgres -c "DO 'BEGIN
+          RAISE NOTICE ''backend % works'', pg_backend_pid(); LOOP END LOOP; END'"
+        """;
+    try (Job job = runner.shell(folder, endpoint, POSTGRES, name, port).awaitOutput("to accept");
+        Job client = Job.shell(folder, endpoint, query, port).awaitOutput("works")) {
+      ProcessHandle backend = process(client.output().replaceAll("\\D", ""));
+      ProcessHandle server = backend.parent().orElseThrow();
+      awaitScan(job);
+      server.destroyForcibly();
+
+      job.awaitOutput("keeping the leadership");
+      assertTrue(backend.isAlive());
+      runner.run(endpoint, "elect", name, "--wait=0", "--", "true").failed(75);
+      job.signal("TERM");
+      job.assertStatus(137);
+      assertFalse(works(backend));
+    }
+  }
+
+  /** Only a subreaper sees a process that leaves within milliseconds. */
+  @Test
+  void nginxAsADaemonLeavesAndTheStaticProgramWarns() throws Exception {
+    Tools.require("nginx", "nginx-light");
+    try (Job job = runner.shell(folder, endpoint, NGINX, name, "daemon on;")) {
+      ProcessHandle server = nginxOf(job);
+      String output = job.ok();
+      assertTrue(works(server));
+      assertEquals(runner == Runner.STATIC, output.contains(WARNING), output);
+      assertEquals(runner == Runner.STATIC, output.contains(": " + server.pid() + "."), output);
+    }
+  }
+
+  @Test
+  void nginxInTheForegroundKeepsTheLeadership() throws Exception {
+    Tools.require("nginx", "nginx-light");
+    try (Job job = runner.shell(folder, endpoint, NGINX, name, "daemon off;")) {
+      ProcessHandle server = nginxOf(job);
+      runner.run(endpoint, "elect", name, "--wait=0", "--", "true").failed(75);
+      job.signal("TERM");
+      assertFalse(job.ok().contains(WARNING), job.output());
+      assertFalse(works(server));
+    }
+  }
+
+  /** SIGTERM comes after 12 to 18 s of the outage, and 5.5 s before SIGKILL. */
+  @ParameterizedTest
+  @ValueSource(strings = {"lock --max-hold=32s", "elect --check-interval=1s --check=./check"})
+  void commandThatHangsAfterAnOutageIsStillEnded(String arguments) throws Exception {
+    String script =
+        """
+        echo '[ ! -e sick ]' > check; chmod +x check
+        exec lockstep $2 "$1" --ttl 24s -- bash -c 'exec 8< pipe 9> running; flock 9
+          trap "trap \\"\\" TERM; echo hangs; cat <&8" TERM; echo started; cat <&8'
+        """;
+    try (FaultProxy proxy = FaultProxy.start(List.of(URI.create(endpoint)));
+        Job job =
+            runner.shell(
+                folder, proxy.endpoints().getFirst().toString(), script, name, arguments)) {
+      job.awaitOutput("started");
+      proxy.silence();
+      job.awaitOutput("hangs");
+      proxy.heal();
+      Files.createFile(job.file("sick"));
+      job.assertStatus(76);
+      assertTrue(job.output().contains("could not renew"), job.output());
+      assertFalse(job.hasProcesses());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill -TERM $LAUNCHER", "kill -KILL $$"})
+  void daemonThatWasStartedOnPurposeLeavesAlsoAfterASignal(String signal) throws Exception {
+    String script =
+        """
+        LAUNCHER=$$ exec lockstep lock "$1" -- bash -c 'exec 8< pipe 9> running; flock 9
+          env -u LOCKSTEP_RUN setsid --fork cat <&8; echo started
+          until [ -e go ]; do sleep 0.05; done; eval "$0"; cat <&8' "$2"
+        """;
+    try (Job job = runner.shell(folder, endpoint, script, name, signal).awaitOutput("started")) {
+      awaitScan(job);
+      Files.createFile(job.file("go"));
+      job.assertStatus(signal.contains("TERM") ? 143 : 137);
+      assertTrue(job.hasProcesses());
+    }
+  }
+
+  /** The guard of {@code lockstep} reaps a subshell after each scan, which adds its page faults. */
+  private void awaitScan(Job job) throws Exception {
+    if (runner == Runner.SHELL) {
+      Path stat = Path.of("/proc/" + job.process(Job.Role.GUARD).orElseThrow().pid(), "stat");
+      for (int scan = 0; scan < 3; scan++) { // The first two may have begun earlier.
+        String before = faultsOfChildren(stat);
+        Job.until("a scan", () -> !faultsOfChildren(stat).equals(before));
+      }
+    }
+  }
+
+  private static String faultsOfChildren(Path stat) throws IOException {
+    return Files.readString(stat).split(" ", -1)[10];
+  }
+
+  private ProcessHandle nginxOf(Job job) throws IOException {
+    Path file = job.file("nginx.pid");
+    Job.until("nginx", () -> Files.exists(file) && Files.size(file) > 0);
+    return process(Files.readString(file).strip());
+  }
+
+  private ProcessHandle process(String pid) {
+    toKill.add(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+    return toKill.getLast();
+  }
+
+  /** Java takes a zombie for alive, but finds no program for it. */
+  private static boolean works(ProcessHandle process) {
+    return process.isAlive() && process.info().command().isPresent();
+  }
+}
