@@ -46,7 +46,7 @@ public final class ApiDescription {
 
   private ApiDescription() {}
 
-  /** Reads the files and returns the whole document. */
+  /** Reads the files and returns the whole document, which is exact for this version. */
   public static ObjectNode read() {
     ObjectNode whole = MAPPER.createObjectNode();
     for (String part : PARTS) {
@@ -65,10 +65,15 @@ public final class ApiDescription {
     }
   }
 
-  /** The whole document as JSON. */
+  /** The document at {@code /openapi.json}: see {@link PublishedDescription}. */
+  public static ObjectNode published() {
+    return PublishedDescription.convert(read());
+  }
+
+  /** The published document as JSON. */
   static byte[] bytes() {
     try {
-      return (MAPPER.writeValueAsString(read()) + "\n").getBytes(StandardCharsets.UTF_8);
+      return (MAPPER.writeValueAsString(published()) + "\n").getBytes(StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -2,6 +2,7 @@ package io.lockstep.http.openapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.lockstep.http.ApiDescription;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.openapi.Description.Operation;
@@ -16,7 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks responses against the OpenAPI document, and records which documented responses occurred.
+ * Checks responses against the exact OpenAPI document and against the published one, with the
+ * schemas of both closed. Records which documented responses occurred.
  */
 public final class Contract {
   /** Headers of HTTP itself, which the document does not list. */
@@ -24,6 +26,7 @@ public final class Contract {
       Set.of("content-type", "content-length", "transfer-encoding", "connection", "date");
 
   final Description description = new Description();
+  private final Description published = new Description(ApiDescription.published());
   private final Map<String, Set<Integer>> seen = new TreeMap<>();
   private final Map<String, Set<String>> seenCodes = new TreeMap<>();
   private final List<String> faults = new ArrayList<>();
@@ -64,7 +67,10 @@ public final class Contract {
       seenCodes.computeIfAbsent(operation.toString(), none -> new TreeSet<>()).add(code);
     }
     checkHeaders(operation, documented, response);
-    checkBody(operation, documented, response, method.equals("HEAD"));
+    checkBody(description, operation, documented, response, method.equals("HEAD"));
+    JsonNode forClients =
+        published.response(published.operation(operation.id()), response.status());
+    checkBody(published, operation, forClients, response, method.equals("HEAD"));
   }
 
   /** Returns the documented statuses that did not occur, by operation. */
@@ -113,6 +119,7 @@ public final class Contract {
         }
       } else {
         checkValue(
+            description,
             operation,
             header.getKey(),
             header.getValue().path("schema"),
@@ -128,7 +135,11 @@ public final class Contract {
   }
 
   private void checkBody(
-      Operation operation, JsonNode documented, Response response, boolean headOnly)
+      Description document,
+      Operation operation,
+      JsonNode documented,
+      Response response,
+      boolean headOnly)
       throws IOException {
     String type = response.header("Content-Type");
     JsonNode content = documented.path("content");
@@ -142,7 +153,7 @@ public final class Contract {
     if (mediaType == null) {
       fault(operation + " should not have the content type " + type, response);
     } else if (!headOnly && (type.endsWith("/json") || type.endsWith("+json"))) {
-      checkValue(operation, "body", mediaType.path("schema"), response.json(), response);
+      checkValue(document, operation, "body", mediaType.path("schema"), response.json(), response);
     }
   }
 
@@ -153,9 +164,14 @@ public final class Contract {
   }
 
   private void checkValue(
-      Operation operation, String part, JsonNode schema, JsonNode value, Response response) {
+      Description document,
+      Operation operation,
+      String part,
+      JsonNode schema,
+      JsonNode value,
+      Response response) {
     if (!schema.isMissingNode()) {
-      for (String fault : description.faults(schema, value)) {
+      for (String fault : document.faults(schema, value)) {
         fault(operation + ": " + part + ": " + fault, response);
       }
     }

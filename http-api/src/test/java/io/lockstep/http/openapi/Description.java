@@ -57,12 +57,18 @@ public final class Description {
     }
   }
 
-  final ObjectNode document = ApiDescription.read();
+  final ObjectNode document;
   private final ObjectNode closedSchemas;
   private final Map<String, JsonSchema> compiled = new TreeMap<>();
   private final List<Operation> operations = new ArrayList<>();
 
+  /** The exact description of this version. */
   public Description() {
+    this(ApiDescription.read());
+  }
+
+  Description(ObjectNode document) {
+    this.document = document;
     closedSchemas = document.path("components").path("schemas").deepCopy();
     close(closedSchemas);
     for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
@@ -113,9 +119,8 @@ public final class Description {
   /** Returns the problem codes that a response may have. */
   static List<String> codes(JsonNode response) {
     List<String> codes = new ArrayList<>();
-    response
-        .at("/content/application~1problem+json/schema/properties/code/enum")
-        .forEach(code -> codes.add(code.asText()));
+    JsonNode exact = response.at("/content/application~1problem+json/schema/properties/code/enum");
+    (exact.isArray() ? exact : response.path("x-codes")).forEach(code -> codes.add(code.asText()));
     return codes;
   }
 
@@ -179,13 +184,16 @@ public final class Description {
     return found.stream().map(Object::toString).toList();
   }
 
-  /** Forbids properties that a schema does not name. */
+  /** Forbids the properties and values that a schema does not name. */
   private static void close(JsonNode schema) {
     if (schema instanceof ObjectNode object
         && object.path("properties").isObject()
         && !object.has("$ref")
-        && !object.has("additionalProperties")) {
+        && !object.path("additionalProperties").isObject()) {
       object.put("additionalProperties", false);
+    }
+    if (schema instanceof ObjectNode object && object.has("x-extensible-enum")) {
+      object.set("enum", object.remove("x-extensible-enum"));
     }
     schema.forEach(Description::close);
   }

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SpecVersion.VersionFlag;
+import io.lockstep.http.ApiDescription;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
@@ -26,6 +28,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests that the OpenAPI document is valid and complete, and that the service serves its
@@ -48,34 +52,43 @@ class DescriptionTest {
     node.close();
   }
 
-  @Test
-  void documentIsValidOpenApi() throws Exception {
+  static List<ObjectNode> documents() {
+    return List.of(DESCRIPTION.document, ApiDescription.published());
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("documents")
+  void documentIsValidOpenApi(ObjectNode document) throws Exception {
     JsonSchemaFactory schemas = JsonSchemaFactory.getInstance(VersionFlag.V202012);
     JsonNode openApiSchema;
     try (var in = DescriptionTest.class.getResourceAsStream("/openapi-3.1-schema.json")) {
       openApiSchema = new ObjectMapper().readTree(in);
     }
-    assertEquals(
-        List.of(), Description.messages(schemas.getSchema(openApiSchema), DESCRIPTION.document));
-    JsonNode broken = DESCRIPTION.document.deepCopy();
-    ((com.fasterxml.jackson.databind.node.ObjectNode) broken.at("/paths/~1v1~1txn/post"))
-        .put("sumary", "misspelt");
+    assertEquals(List.of(), Description.messages(schemas.getSchema(openApiSchema), document));
+    JsonNode broken = document.deepCopy();
+    ((ObjectNode) broken.at("/paths/~1v1~1txn/post")).put("sumary", "misspelt");
     assertFalse(
         Description.messages(schemas.getSchema(openApiSchema), broken).isEmpty(),
         "the schema detects a misspelt field");
     var metaSchema =
         schemas.getSchema(SchemaLocation.of("https://json-schema.org/draft/2020-12/schema"));
-    for (JsonNode schema : DESCRIPTION.document.at("/components/schemas")) {
+    for (JsonNode schema : document.at("/components/schemas")) {
       assertEquals(List.of(), Description.messages(metaSchema, schema), schema.toString());
     }
   }
 
-  @Test
-  void eachReferenceHasATargetAndEachComponentIsReferenced() {
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("documents")
+  void eachReferenceHasATargetAndEachComponentIsReferenced(ObjectNode document) {
     Set<String> referenced = new TreeSet<>();
-    DESCRIPTION.document.findValuesAsText("$ref").forEach(referenced::add);
+    document.findValuesAsText("$ref").forEach(referenced::add);
+    for (JsonNode requirement : document.path("security")) {
+      requirement
+          .fieldNames()
+          .forEachRemaining(name -> referenced.add("#/components/securitySchemes/" + name));
+    }
     Set<String> components = new TreeSet<>();
-    for (Map.Entry<String, JsonNode> kind : DESCRIPTION.document.path("components").properties()) {
+    for (Map.Entry<String, JsonNode> kind : document.path("components").properties()) {
       for (Map.Entry<String, JsonNode> component : kind.getValue().properties()) {
         components.add("#/components/" + kind.getKey() + "/" + component.getKey());
       }
@@ -141,7 +154,7 @@ class DescriptionTest {
     Response response = http.get("/openapi.json");
     assertEquals(200, response.status());
     assertEquals("application/json", response.header("Content-Type"));
-    assertEquals(DESCRIPTION.document, response.json());
+    assertEquals(ApiDescription.published(), response.json());
     assertEquals(response.text(), http.get("/openapi.json").text(), "the text does not change");
     assertEquals(405, http.post("/openapi.json", "{}").status());
     assertEquals(400, http.get("/openapi.json?pretty").status());
