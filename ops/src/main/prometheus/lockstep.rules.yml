@@ -192,6 +192,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ if $labels.name }}The job {{ $labels.name }} in {{ $labels.job }} is late{{ else }}{{ $value }} jobs in {{ $labels.job }} are late{{ end }}'
+          description: 'To retire a job, use "lockstep jobs forget", which needs the permission {{ $labels.kind }}:admin'
           runbook: docs/how-to/respond-to-alerts.md#lockstepjoblate
 
       - alert: LockstepJobOverrunning

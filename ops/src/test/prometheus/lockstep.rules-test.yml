@@ -308,6 +308,7 @@ tests:
           - exp_labels: { severity: warning, job: a, kind: lock }
             exp_annotations:
               summary: '2 jobs in a are late'
+              description: 'To retire a job, use "lockstep jobs forget", which needs the permission lock:admin'
               runbook: docs/how-to/respond-to-alerts.md#lockstepjoblate
 
   - name: LockstepJobFailing names its job
@@ -342,6 +343,7 @@ tests:
           - exp_labels: { severity: warning, job: a, kind: once, name: report }
             exp_annotations:
               summary: 'The job report in a is late'
+              description: 'To retire a job, use "lockstep jobs forget", which needs the permission once:admin'
               runbook: docs/how-to/respond-to-alerts.md#lockstepjoblate
 
   - name: LockstepJobOverrunning names its job

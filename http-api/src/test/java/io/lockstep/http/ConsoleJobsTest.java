@@ -96,6 +96,15 @@ class ConsoleJobsTest extends ConsoleTestBase {
   }
 
   @Test
+  void runThatIsNoProblemShowsItsDuration() throws IOException {
+    post("/v1/locks/export:acquire", "{'ttl':'24h'}", "Lockstep-Job: true");
+    skipTo(now().plus(Duration.ofHours(3)).atZone(ZONE));
+    open("jobs");
+
+    page.awaitText("main", "1 job, 0 with problems", "running for 3 h");
+  }
+
+  @Test
   void detailOfAFailureStaysText() throws IOException {
     run("report", "0 3 29 2 *", "failure;" + MARKUP);
     open("jobs");

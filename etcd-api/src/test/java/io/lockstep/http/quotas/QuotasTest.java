@@ -226,6 +226,8 @@ class QuotasTest {
     assertRefused("rate-limited", "requests_per_second", refused);
     assertEquals(500, refused.json().get("retry_after_ms").asLong());
     call(429, "GET", "/v1/kv/fast/a?consistency=stale", "", team);
+    call(429, "POST", "/v1/jobs/f:pause?kind=lock", "{}", team);
+    call(429, "POST", "/v1/jobs/f:resume?kind=lock", "{}", team);
     call(429, "POST", "/v3/kv/range", "{'key':'" + base64("fast/a") + "'}", team);
     call(200, "GET", "/v1/kv/fast/a", "", boss);
     call(200, "POST", "/v1/locks/f:renew", "{'token':" + token + "}", team);

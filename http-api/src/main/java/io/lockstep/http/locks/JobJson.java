@@ -9,6 +9,7 @@ import io.lockstep.kv.command.JobSchedule;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.job.JobCalendar;
 import io.lockstep.kv.job.Run;
+import io.lockstep.kv.job.SkippedStart;
 import io.lockstep.kv.lock.LockProblem;
 import io.lockstep.service.job.JobHealth;
 import io.lockstep.service.job.Timetable;
@@ -53,6 +54,11 @@ final class JobJson {
     }
     writeSchedule(json, runs);
     writeIfPresent(json, "last_success", job.lastSuccess());
+    SkippedStart skipped = job.skipped();
+    if (skipped != null) {
+      json.name("last_skipped_start").begin().field("owner", skipped.owner().utf8());
+      json.key("period", skipped.period()).field("start_time", Times.text(skipped.millis())).end();
+    }
     writeIfPresent(json, "run", health.current());
     json.name("runs").beginArray();
     job.runs().reversed().stream().limit(runs).forEach(run -> writeRun(json, run));

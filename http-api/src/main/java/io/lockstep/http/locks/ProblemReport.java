@@ -2,6 +2,7 @@ package io.lockstep.http.locks;
 
 import io.lockstep.http.request.CycleText;
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Times;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Cycle;
@@ -13,6 +14,7 @@ import io.lockstep.kv.command.RunResult;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.job.JobCalendar;
 import io.lockstep.kv.job.Run;
+import io.lockstep.kv.job.SkippedStart;
 import io.lockstep.kv.lock.DeadlockSearch;
 import io.lockstep.kv.lock.HoldLimit;
 import io.lockstep.kv.lock.Lock;
@@ -92,7 +94,10 @@ final class ProblemReport {
       add(LockProblem.FAILING, job, () -> failureText(name, failure.result()));
     }
     if (health.isLate()) {
-      add(LockProblem.LATE, job, () -> lateText(job, health, now));
+      add(
+          LockProblem.LATE,
+          job,
+          () -> lateText(job, health, now) + skippedText(job, health) + forgetText(job));
     }
     Run overrun = health.overrun();
     if (overrun != null) {
@@ -133,6 +138,24 @@ final class ProblemReport {
         : "Late: the job %s has had no success for %s, and its period is %s"
             .formatted(
                 name, text((now - job.goodMillis()) / 1_000 * 1_000), text(job.everyMillis()));
+  }
+
+  private static String skippedText(Job job, JobHealth health) {
+    SkippedStart start = job.skipped();
+    if (start == null) {
+      return "";
+    }
+    Timetable times = health.times();
+    long millis = start.millis() / 1_000 * 1_000;
+    return ". The last start that found its period done was at %s%s"
+        .formatted(
+            times == null ? Times.text(millis) : times.text(millis),
+            start.owner().isEmpty() ? "" : ", by " + start.owner().utf8());
+  }
+
+  private static String forgetText(Job job) {
+    return ". To retire the job, use 'lockstep jobs forget', which needs the permission %s:admin"
+        .formatted(job.name().kind().text());
   }
 
   private void addDeadlock(Cycle cycle) {

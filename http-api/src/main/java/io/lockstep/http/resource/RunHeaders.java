@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunHeaders {
   private static final CharSequence JOB = HttpHeaders.createOptimized("Lockstep-Job");
+  private static final CharSequence SCHEDULE = HttpHeaders.createOptimized("Lockstep-Schedule");
   private static final CharSequence OWNER = HttpHeaders.createOptimized("Lockstep-Owner");
   private static final CharSequence WAITING = HttpHeaders.createOptimized("Lockstep-Waiting");
   private static final CharSequence RESULT = HttpHeaders.createOptimized("Lockstep-Result");
@@ -47,7 +48,14 @@ public final class RunHeaders {
             owner(exchange.single(OWNER)),
             waiting != null,
             result(exchange.single(RESULT)));
-    return view.level() < Level.SEVENTH ? RunInfo.NONE : info;
+    String schedule = exchange.single(SCHEDULE);
+    if (schedule != null && !schedule.strip().equalsIgnoreCase("none")) {
+      throw bad(SCHEDULE, "must be none, or be omitted: a schedule goes into the field 'cron'");
+    }
+    if (view.level() < Level.SEVENTH) {
+      return RunInfo.NONE;
+    }
+    return schedule != null && view.level() >= Level.NINTH ? info.withdrawingSchedule() : info;
   }
 
   private static boolean isTrue(String text) {

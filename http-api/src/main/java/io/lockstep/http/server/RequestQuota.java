@@ -4,6 +4,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaExemption;
@@ -40,7 +41,8 @@ public final class RequestQuota {
       then.run();
       return;
     }
-    QuotaExemption exemption = QuotaExemption.of(command);
+    // Each node counts the rate alone, so the newest rule applies at every level.
+    QuotaExemption exemption = QuotaExemption.of(command, Level.NEWEST);
     boolean keepsOrEndsGrant =
         exemption == QuotaExemption.RENEWAL || exemption == QuotaExemption.RELEASE;
     occupy(

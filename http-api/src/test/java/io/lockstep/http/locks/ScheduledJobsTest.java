@@ -14,12 +14,15 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Jobs on a node whose wall clock the test sets. */
 class ScheduledJobsTest {
   private static final String NIGHTLY = schedule("0 3 * * *");
   private static final String FAILED = "Lockstep-Result: failure; exit status 1";
   private static final String JOB = "Lockstep-Job: true";
+  private static final String NO_SCHEDULE = "Lockstep-Schedule: none";
 
   @AutoClose
   private final HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
@@ -75,6 +78,10 @@ class ScheduledJobsTest {
 
   private List<String> problems() throws IOException {
     return http.get("/v1/lock-reports/problems").json().findValuesAsText("problem");
+  }
+
+  private String warning() throws IOException {
+    return http.get("/v1/lock-reports/problems").json().at("/items/0/text").asText();
   }
 
   @Test
@@ -334,6 +341,137 @@ class ScheduledJobsTest {
     assertTrue(job().get("missed").isEmpty());
     at("2028-01-08T03:10+01:00");
     assertEquals(List.of("failing", "late"), problems());
+  }
+
+  @Test
+  void pauseExcusesOnlyTheDueTimesInsideIt() throws IOException {
+    at("2027-01-04T03:00+01:00");
+    succeed(schedule("@hourly"));
+    assertEquals("late", stateAt("2027-01-04T04:30+01:00"));
+    post(200, "jobs/a:pause", "'for':'5h'");
+    assertEquals("late", stateAt("2027-01-04T09:31+01:00"));
+    assertTrue(warning().contains("begun for 2027-01-04T04:00:00+01:00"), warning());
+
+    post(200, "jobs/a:pause", "'for':'1h'");
+    at("2027-01-04T10:20+01:00");
+    post(200, "jobs/a:pause", "");
+    at("2027-01-04T12:00+01:00");
+    succeed(schedule("@hourly"));
+    at("2027-01-04T13:30+01:00");
+    post(200, "jobs/a:resume", "");
+
+    assertEquals("ok", stateAt("2027-01-04T13:31+01:00"));
+    assertEquals("[\"2027-01-04T04:00:00+01:00\"]", job().get("missed").toString());
+  }
+
+  @Test
+  void pauseExcusesNoIntervalThatEndedBeforeIt() throws IOException {
+    at("2027-01-04T03:00Z");
+    succeed("'period':'x'", "Lockstep-Job: 1h");
+    post(200, "jobs/a:pause", "'for':'5h'");
+    assertEquals("ok", stateAt("2027-01-04T08:01Z"));
+    assertEquals("late", stateAt("2027-01-04T10:00Z"));
+    post(200, "jobs/a:pause", "'for':'5h'");
+    assertEquals("late", stateAt("2027-01-04T15:01Z"));
+    succeed("'period':'y'", "Lockstep-Job: 1h");
+    assertEquals(List.of(), problems());
+  }
+
+  @Test
+  void lateJobNamesTheLastStartThatFoundItsPeriodDoneAndHowToRetireIt() throws IOException {
+    at("2027-01-04T03:00+01:00");
+    succeed(NIGHTLY);
+    assertFalse(job().has("last_skipped_start"));
+    at("2027-01-04T09:00+01:00");
+    claim(409, NIGHTLY);
+    at("2027-01-05T02:59+01:00");
+    claim(409, NIGHTLY, "Lockstep-Owner: db1");
+
+    assertEquals("late", stateAt("2027-01-05T03:10+01:00"));
+    assertEquals("db1", job().at("/last_skipped_start/owner").asText());
+    assertEquals("2027-01-04T02:00:00Z", job().at("/last_skipped_start/period").asText());
+    assertEquals(
+        "Late: no run of the job a has begun for 2027-01-05T03:00:00+01:00. The last start that"
+            + " found its period done was at 2027-01-05T02:59:00+01:00, by db1. To retire the job,"
+            + " use 'lockstep jobs forget', which needs the permission once:admin",
+        warning());
+  }
+
+  @Test
+  void onlyARunThatSaysSoWithdrawsTheSchedule() throws IOException {
+    at("2027-01-04T03:00+01:00");
+    release("a", acquire("a", NIGHTLY, JOB, NO_SCHEDULE));
+    release("a", acquire("a", "", JOB));
+    release("a", acquire("a", "", NO_SCHEDULE));
+    post(400, "locks/a:acquire", "", JOB, "Lockstep-Schedule: @daily");
+    assertEquals("late", stateAt("2027-01-06T12:00+01:00"));
+
+    release("a", acquire("a", "", JOB, NO_SCHEDULE));
+
+    assertEquals("unknown", stateAt("2027-01-09T12:00+01:00"));
+    assertFalse(job().has("schedule"));
+  }
+
+  @Test
+  void successClearsOnlyAFailureThatEndedBeforeItBegan() throws IOException {
+    at("2027-01-04T03:00Z");
+    JsonNode first = claim(200, "'period':'2027-01-03'");
+    at("2027-01-04T03:01Z");
+    fail("'period':'2027-01-04'");
+    succeed("'period':'2027-01-04'");
+    at("2027-01-04T03:02Z");
+    http.delete("/v1/leases/" + first.get("lease").asText(), FAILED);
+
+    assertEquals(List.of("failing"), problems());
+    assertEquals(first.get("token"), job().at("/run/token"));
+    succeed("'period':'2027-01-02'");
+    assertEquals("failing", job().get("state").asText());
+    succeed("'period':'2027-01-03'");
+    assertEquals("ok", job().get("state").asText());
+  }
+
+  @Test
+  void failureUnderASharedLockOutlastsTheSuccessBesideIt() throws IOException {
+    at("2027-01-04T03:00Z");
+    JsonNode first = acquire("a", "'mode':'shared','ttl':'1h'", JOB);
+    JsonNode second = acquire("a", "'mode':'shared','ttl':'1h'", JOB);
+    at("2027-01-04T03:01Z");
+    post(200, "locks/a:release", "'lease':" + second.get("lease"), "Lockstep-Result: success");
+    post(200, "locks/a:release", "'lease':" + first.get("lease"), FAILED);
+
+    assertEquals("failing", job().get("state").asText());
+    release("a", acquire("a", "", JOB));
+    assertEquals(List.of(), problems());
+  }
+
+  @Test
+  void successClearsAFailureThatEndedWhileTheLeadersClockWasAhead() throws IOException {
+    at("2027-01-04T03:00Z");
+    JsonNode run = acquire("a", "'ttl':'1h'", JOB);
+    at("2028-01-04T03:00Z");
+    release("a", run, FAILED);
+    at("2027-01-04T04:00Z");
+    release("a", acquire("a", "", JOB));
+    assertEquals(List.of(), problems());
+  }
+
+  @ParameterizedTest
+  @CsvSource({", 02T00:00", "00:01, 01T06:00", "03:00, 01T12:00"})
+  void monthlyRunOverrunsLongBeforeItsNextDueTime(String endOfGoodRun, String limit)
+      throws IOException {
+    if (endOfGoodRun != null) {
+      at("2027-01-01T00:00+01:00");
+      JsonNode good = claim(200, schedule("@monthly"));
+      at("2027-01-01T" + endOfGoodRun + "+01:00");
+      post(200, "once/a:done", "'token':" + good.get("token"));
+    }
+    at("2027-02-01T00:00+01:00");
+    claim(200, schedule("@monthly"));
+
+    OffsetDateTime end = OffsetDateTime.parse("2027-02-" + limit + "+01:00");
+    assertEquals("overrunning", stateAt(end.toString()));
+    at(end.minusSeconds(1).toString());
+    assertEquals(List.of(), problems());
   }
 
   @Test

@@ -444,7 +444,7 @@ class ContractTest {
     Compaction.limitStoredAnswers(node, 1);
     contract.request(node.client(), 201, "PUT", "/v1/kv/first", "x", "Idempotency-Key: first");
     // This takes the reserve for administrators.
-    node.client().call("POST", "/v1/jobs/a:pause", "{}", "Idempotency-Key: reserve");
+    node.client().call("DELETE", "/v1/backup-schedules/a", "", "Idempotency-Key: reserve");
     for (Operation operation : operationsWithStatus(429)) {
       if (hasParameter(operation, "Idempotency-Key")) {
         requestExample(node.client(), operation, "Idempotency-Key: second");

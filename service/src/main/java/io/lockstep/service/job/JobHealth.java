@@ -12,6 +12,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the reports say about a job at one time. A paused job has no problem. */
@@ -21,6 +22,14 @@ public final class JobHealth {
 
   /** Without a good run to compare with, a run may last this long. */
   private static final long FIRST_RUN_MILLIS = 3_600_000;
+
+  /** A scheduled run may last this long, however short the good runs were. */
+  private static final long SCHEDULED_RUN_MILLIS = 6 * 3_600_000;
+
+  /** A scheduled run may last this many times as long as the longest good run. */
+  private static final int SCHEDULED_RUN_FACTOR = 4;
+
+  private static final long FIRST_SCHEDULED_RUN_MILLIS = 24 * 3_600_000;
 
   /** Two schedules that agree on this many due times are spellings of one. */
   private static final int DUE_TIMES_COMPARED = 10;
@@ -39,6 +48,7 @@ public final class JobHealth {
   /** Null without a schedule, and if this node cannot read it. */
   private final @Nullable Timetable times;
 
+  /** The ended run that decides whether the job is failing. */
   private final @Nullable Run latestEnded;
 
   public JobHealth(Job job, KvView view, long now) {
@@ -47,7 +57,38 @@ public final class JobHealth {
     this.now = now;
     this.calendar = job.calendar();
     this.times = calendar == null ? null : Timetable.of(calendar.schedule());
-    this.latestEnded = job.latestEnded(this::hasCome);
+    Run latest = job.latestEnded(this::hasCome);
+    Run failure = latest != null && job.isGood(latest) ? overlappedFailure() : null;
+    this.latestEnded = failure == null ? latest : failure;
+  }
+
+  /** The last failure that a later good run has overlapped, and that no other one has cleared. */
+  private @Nullable Run overlappedFailure() {
+    List<Run> good = new ArrayList<>();
+    for (Run run : job.runs().reversed()) {
+      if (run.isRunning() || run.isByHand()) {
+        continue;
+      }
+      if (job.isGood(run)) {
+        good.add(run);
+      } else if (good.reversed().stream().noneMatch(later -> clears(later, run))
+          && good.stream().anyMatch(later -> beganDuring(later, run))) {
+        return run;
+      }
+    }
+    return null;
+  }
+
+  private boolean clears(Run good, Run failure) {
+    return !beganDuring(good, failure)
+        && (!good.isForEarlierTimeThan(failure) || !hasCome(failure));
+  }
+
+  /** An end in the future comes from a leader whose clock was ahead, and proves no overlap. */
+  private boolean beganDuring(Run later, Run ended) {
+    return later.startMillis() >= ended.startMillis()
+        && later.startMillis() < ended.endMillis()
+        && ended.endMillis() <= now + Timetable.EARLY_MILLIS;
   }
 
   private boolean hasCome(Run run) {
@@ -68,12 +109,12 @@ public final class JobHealth {
     return job.pausedUntilMillis() > now;
   }
 
-  /** The oldest run that still runs, or else the latest that has ended. */
+  /** The oldest run that still runs, or else the ended one that decides the state. */
   public @Nullable Run current() {
     return job.runs().stream().filter(Run::isRunning).findFirst().orElse(latestEnded);
   }
 
-  /** The latest run that has ended, unless it was good. */
+  /** The failure that no good run has cleared. A run clears only what ended before it began. */
   public @Nullable Run failure() {
     return isPaused() || latestEnded == null || job.isGood(latestEnded) ? null : latestEnded;
   }
@@ -86,24 +127,47 @@ public final class JobHealth {
     if (isPaused()) {
       return false;
     } else if (times == null) {
-      long every = job.everyMillis();
-      return every > 0
-          && now / every - Math.max(job.goodMillis(), job.pausedUntilMillis()) / every > 1;
+      return missesInterval(job.pausedUntilMillis(), now)
+          || job.unpaused().stream()
+              .anyMatch(
+                  span -> missesInterval(span.afterMillis(), Math.min(now, span.beforeMillis())));
     }
     long due = lastExpected();
     return due > expectedAfter() && !hasBegun(due, now + Timetable.EARLY_MILLIS + 1);
   }
 
-  /** The last due time whose grace is over; 0 without a schedule. */
+  private boolean missesInterval(long after, long before) {
+    long every = job.everyMillis();
+    return every > 0 && before / every - Math.max(job.goodMillis(), after) / every > 1;
+  }
+
+  /** The last due time outside a pause whose grace is over; 0 if there is none. */
   public long lastExpected() {
     return calendar == null || times == null
         ? 0
-        : times.latest(now - calendar.schedule().graceMillis());
+        : latestUnpaused(times, now - calendar.schedule().graceMillis());
   }
 
-  /** Due times before the schedule was stated, or before the end of a pause, are not missed. */
+  /** The last due time outside a pause that is not after {@code millis}; 0 if there is none. */
+  private long latestUnpaused(Timetable timetable, long millis) {
+    long due = timetable.latest(millis);
+    if (due > job.pausedUntilMillis()) {
+      return due;
+    }
+    for (Job.Span span : job.unpaused().reversed()) {
+      if (due >= span.beforeMillis()) {
+        due = timetable.latest(span.beforeMillis() - 1);
+      }
+      if (due > span.afterMillis()) {
+        return due;
+      }
+    }
+    return 0;
+  }
+
+  /** Due times before the schedule was stated are not missed. */
   private long expectedAfter() {
-    return Math.max(calendar == null ? 0 : calendar.sinceMillis(), job.pausedUntilMillis());
+    return calendar == null ? 0 : calendar.sinceMillis();
   }
 
   /** Those of the last {@code count} expected due times that have no run, the newest first. */
@@ -114,11 +178,12 @@ public final class JobHealth {
       long due = lastExpected();
       long following = times.next(due);
       for (int i = 0; i < count && due > after; i++) {
-        if (!hasBegun(due, following)) {
+        // Before a pause, the loop may have passed over due times.
+        if (!hasBegun(due, due > job.pausedUntilMillis() ? following : times.next(due))) {
           missed.add(due);
         }
         following = due;
-        due = times.latest(due - 1);
+        due = latestUnpaused(times, due - 1);
       }
     }
     return missed;
@@ -152,8 +217,9 @@ public final class JobHealth {
   }
 
   /**
-   * The oldest present run, if it has outlasted the next due time or its interval. Without either,
-   * it must keep refusing starts, and have lasted twice as long as any good run.
+   * The oldest present run, if it has outlasted the next due time, the limit for a scheduled run,
+   * or its interval. Without a schedule and an interval, it must keep refusing starts, and have
+   * lasted twice as long as any good run.
    */
   public @Nullable Run overrun() {
     Run run = current();
@@ -162,7 +228,9 @@ public final class JobHealth {
     }
     boolean isTooLong;
     if (times != null) {
-      isTooLong = now > times.next(Math.max(run.startMillis(), run.start().dueMillis()));
+      isTooLong =
+          now > times.next(Math.max(run.startMillis(), run.start().dueMillis()))
+              || (!run.isByHand() && run.durationMillis(now) >= scheduledMillisMax());
     } else if (job.everyMillis() > 0) {
       isTooLong = run.durationMillis(now) > job.everyMillis();
     } else {
@@ -170,6 +238,15 @@ public final class JobHealth {
           run.laterStarts() >= LATER_STARTS_OF_HANG && run.durationMillis(now) > usualMillisMax();
     }
     return isTooLong ? run : null;
+  }
+
+  private long scheduledMillisMax() {
+    return Stream.concat(job.runs().stream(), Stream.ofNullable(job.lastSuccess()))
+        .filter(run -> job.isGood(run) && !run.isByHand())
+        .mapToLong(
+            run -> Math.max(SCHEDULED_RUN_MILLIS, SCHEDULED_RUN_FACTOR * run.durationMillis(now)))
+        .max()
+        .orElse(FIRST_SCHEDULED_RUN_MILLIS);
   }
 
   private long usualMillisMax() {

@@ -4,12 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TimetableTest {
   private static long millis(String time) {
@@ -27,6 +33,7 @@ class TimetableTest {
           30 * * * *  | Europe/Berlin | 2027-03-28T01:30+01 2027-03-28T03:30+02 2027-03-28T04:30+02
           30 * * * *  | Europe/Berlin | 2027-10-31T02:30+02 2027-10-31T02:30+01 2027-10-31T03:30+01
           */30 2 * * * | Europe/Berlin | 2027-03-27T02:30+01 2027-03-28T03:00+02 2027-03-29T02:00+02
+          0 */2 * * * | Europe/Berlin | 2027-03-28T00:00+01 2027-03-28T03:00+02 2027-03-28T04:00+02
           @daily   | America/Santiago | 2027-09-04T00:00-04 2027-09-05T01:00-03 2027-09-06T00:00-03
           15 2 * * * | Australia/Lord_Howe | 2027-10-02T02:15+10:30 2027-10-03T02:30+11
           0 12 * * *   | Pacific/Apia | 2011-12-29T12:00-10 2011-12-31T00:00+14 2011-12-31T12:00+14
@@ -55,6 +62,23 @@ class TimetableTest {
       assertEquals(times.text(due), times.text(times.next(expected.get(i - 1))));
       assertEquals(times.text(expected.get(i - 1)), times.text(times.latest(due - 1)));
       assertEquals(due, times.latest(due));
+    }
+  }
+
+  /** The host's cron reads the line in the host's zone. */
+  @ParameterizedTest
+  @ValueSource(strings = {"UTC", "Europe/Berlin", "America/Vancouver", "Asia/Kathmandu"})
+  void firstLineOfTheManualStartsTheJobWithinItsGraceOnAnyHost(String host) throws IOException {
+    Matcher line =
+        Pattern.compile("(?m)^(.*?) +lockstep-run once report --cron '(.*?)' --zone (\\S+)")
+            .matcher(Files.readString(Path.of("../docs/how-to/run-a-cron-job-once.md")));
+    assertTrue(line.find());
+    Timetable starts = Timetable.of(line.group(1), ZoneId.of(host));
+    Timetable job = Timetable.of(line.group(2), ZoneId.of(line.group(3)));
+
+    long end = millis("2028-01-01T00:00Z");
+    for (long due = job.next(millis("2027-01-01T00:00Z")); due < end; due = job.next(due)) {
+      assertTrue(starts.next(due - 1) - due < 600_000, job.text(due));
     }
   }
 

@@ -65,7 +65,7 @@ final class IdempotentRequests {
     }
     Failure refusal = AnswerLimits.makeRoom(draft, key.scope(), command);
     if (refusal != null) {
-      QuotaExemption exemption = QuotaExemption.of(command);
+      QuotaExemption exemption = QuotaExemption.of(command, draft.level);
       if (!AnswerLimits.isExempt(draft, key.scope(), exemption)) {
         restore(draft, latest);
         return refusal instanceof AnswersFull ? AnswerLimits.tableFull(draft) : refusal;

@@ -15,6 +15,7 @@ import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.job.Run;
 import io.lockstep.kv.job.RunStart;
+import io.lockstep.kv.job.SkippedStart;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.Lock;
@@ -45,6 +46,9 @@ final class JobRuns {
         pause.untilMillis() > 0
             ? pause.untilMillis()
             : Math.min(job.pausedUntilMillis(), now(draft));
+    if (draft.level >= Level.NINTH && pause.untilMillis() > 0) {
+      job = job.unpausedBefore(now(draft));
+    }
     draft.jobs = draft.jobs.with(job.pausedUntil(until));
     return new Result.Done();
   }
@@ -226,6 +230,14 @@ final class JobRuns {
     if (!draft.run.waits()) {
       draft.refused = new EntryApplier.Busy(ObjectKind.ONCE, name);
       change(draft, new JobName(name, false), job -> refusedBy(draft, job, holder));
+    }
+  }
+
+  static void claimSkipped(Draft draft, Command.ClaimOnce claim) {
+    if (draft.level >= Level.NINTH) {
+      SkippedStart start =
+          new SkippedStart(Bytes.utf8(draft.run.owner()), claim.period(), now(draft));
+      change(draft, new JobName(claim.name(), false), job -> job.withSkipped(start));
     }
   }
 

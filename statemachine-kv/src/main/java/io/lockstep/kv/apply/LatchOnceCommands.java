@@ -97,6 +97,7 @@ final class LatchOnceCommands {
     JobRuns.restate(draft, new JobName(claim.name(), false));
     Long done = once.done().get(period);
     if (done != null) {
+      JobRuns.claimSkipped(draft, claim);
       return new PeriodDone(done, dueMillis(draft));
     }
     Claimed running = once.running().get(period);

@@ -3,6 +3,7 @@ package io.lockstep.kv.command;
 import static io.lockstep.kv.command.Budget.EXEMPT;
 import static io.lockstep.kv.command.Budget.REFUSED;
 import static io.lockstep.kv.command.CommandTraits.Effect.ADMINISTERS;
+import static io.lockstep.kv.command.CommandTraits.Effect.CHANGES;
 import static io.lockstep.kv.command.CommandTraits.Effect.DELETES;
 import static io.lockstep.kv.command.CommandTraits.Effect.GROWS;
 import static io.lockstep.kv.command.CommandTraits.Effect.RELEASES;
@@ -13,6 +14,7 @@ import static io.lockstep.kv.command.Level.EIGHTH;
 import static io.lockstep.kv.command.Level.FIFTH;
 import static io.lockstep.kv.command.Level.FIRST;
 import static io.lockstep.kv.command.Level.FOURTH;
+import static io.lockstep.kv.command.Level.NINTH;
 import static io.lockstep.kv.command.Level.SECOND;
 import static io.lockstep.kv.command.Level.SEVENTH;
 import static io.lockstep.kv.command.Level.SIXTH;
@@ -68,6 +70,8 @@ public record CommandTraits(
     RELEASES,
     /** The command removes keys or another object. */
     DELETES,
+    /** A user changes state of bounded size. Below level 9 it has the effect of the next one. */
+    CHANGES,
     /** A node or an administrator changes state of bounded size. */
     ADMINISTERS
   }
@@ -90,7 +94,7 @@ public record CommandTraits(
 
   /** The row of a command with the statements of its request. A schedule raises its level. */
   public static CommandTraits of(Command command, RunInfo run) {
-    return of(command).from(EIGHTH, run.due() != null);
+    return of(command).from(EIGHTH, run.due() != null).from(NINTH, run.withdrawsSchedule());
   }
 
   public boolean grows() {
@@ -164,8 +168,9 @@ public record CommandTraits(
           row(17, SEVENTH, REMOVE, DELETES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.FailStart _ ->
           row(18, EIGHTH, WRITE, GROWS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      // With this priority, an operator can pause a job while a disk is full.
       case Command.PauseJob _ ->
-          row(18, EIGHTH, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+          row(18, EIGHTH, REMOVE, CHANGES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
     };
   }
 

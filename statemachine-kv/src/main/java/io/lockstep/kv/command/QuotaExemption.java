@@ -22,7 +22,7 @@ public enum QuotaExemption {
   /** A command of a node or an administrator that cannot grow the state. */
   SERVICE;
 
-  public static QuotaExemption of(Command command) {
+  public static QuotaExemption of(Command command, int level) {
     return switch (CommandTraits.of(command).effect()) {
       case GROWS -> NONE;
       case RENEWS -> RENEWAL;
@@ -30,6 +30,7 @@ public enum QuotaExemption {
       // The table leaves this search out, because each member reads the row of each entry.
       case DELETES ->
           command instanceof Command.Txn txn && readsOtherKeys(txn.transaction()) ? NONE : DELETE;
+      case CHANGES -> level >= Level.NINTH ? NONE : SERVICE;
       case ADMINISTERS -> SERVICE;
     };
   }

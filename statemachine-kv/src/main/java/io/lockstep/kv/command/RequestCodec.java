@@ -29,6 +29,9 @@ public final class RequestCodec {
   /** The first format that can have a {@link DueTime}. */
   private static final int WITH_DUE = Level.formatMax(Level.EIGHTH);
 
+  /** The first format that can withdraw a schedule. */
+  private static final int WITH_WITHDRAWAL = Level.formatMax(Level.NINTH);
+
   private static final int KEY_TEXT_BYTES_MAX = 128;
   private static final int FINGERPRINT_BYTES_MAX = 64;
 
@@ -67,7 +70,7 @@ public final class RequestCodec {
       out.bool(!request.run().isNone());
     }
     if (!request.run().isNone()) {
-      request.run().write(out, format >= WITH_DUE);
+      request.run().write(out, format >= WITH_DUE, format >= WITH_WITHDRAWAL);
     }
     CommandCodec.write(out, request.command());
     return out.toBytes();
@@ -147,7 +150,9 @@ public final class RequestCodec {
     String principal = FieldCodec.text(in);
     RequestKey key = in.bool() ? readKey(in) : null;
     RunInfo run =
-        format >= WITH_RUN && in.bool() ? RunInfo.read(in, format >= WITH_DUE) : RunInfo.NONE;
+        format >= WITH_RUN && in.bool()
+            ? RunInfo.read(in, format >= WITH_DUE, format >= WITH_WITHDRAWAL)
+            : RunInfo.NONE;
     Request request = new Request(principal, key, CommandCodec.read(in), wallMillis, run);
     in.end();
     if (formatOf(request) != format) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param waits whether the client goes on waiting after a refusal, which then does not count
  * @param result the result for the grants that the request ends
  * @param due null if the client has stated no schedule
+ * @param withdrawsSchedule whether the job no longer has a schedule; from level 9 on
  */
 public record RunInfo(
     boolean isJob,
@@ -22,23 +23,31 @@ public record RunInfo(
     String owner,
     boolean waits,
     RunResult result,
-    @Nullable DueTime due) {
+    @Nullable DueTime due,
+    boolean withdrawsSchedule) {
   public static final RunInfo NONE = new RunInfo(false, 0, "", false, RunResult.UNKNOWN);
 
   public RunInfo(boolean isJob, long everyMillis, String owner, boolean waits, RunResult result) {
-    this(isJob, everyMillis, owner, waits, result, null);
+    this(isJob, everyMillis, owner, waits, result, null, false);
   }
 
   /** A schedule makes a lock a job, and replaces an interval. */
   public RunInfo with(@Nullable DueTime time) {
-    return time == null ? this : new RunInfo(true, 0, owner, waits, result, time);
+    return time == null ? this : new RunInfo(true, 0, owner, waits, result, time, false);
+  }
+
+  /** Has no effect unless the request states a job with neither a schedule nor an interval. */
+  public RunInfo withdrawingSchedule() {
+    return isJob && everyMillis == 0 && due == null
+        ? new RunInfo(true, 0, owner, waits, result, null, true)
+        : this;
   }
 
   public boolean isNone() {
     return !isJob && everyMillis == 0 && owner.isEmpty() && !waits && !result.isKnown();
   }
 
-  void write(ByteWriter out, boolean allowsDue) {
+  void write(ByteWriter out, boolean allowsDue, boolean allowsWithdrawal) {
     result.write(out.bool(isJob).varint(everyMillis).text(owner).bool(waits));
     if (allowsDue) {
       out.bool(due != null);
@@ -46,9 +55,12 @@ public record RunInfo(
     if (due != null) {
       due.write(out);
     }
+    if (allowsWithdrawal) {
+      out.bool(withdrawsSchedule);
+    }
   }
 
-  static RunInfo read(ByteReader in, boolean allowsDue) {
+  static RunInfo read(ByteReader in, boolean allowsDue, boolean allowsWithdrawal) {
     RunInfo info =
         new RunInfo(
             in.bool(), FieldCodec.millis(in), FieldCodec.text(in), in.bool(), RunResult.read(in));
@@ -56,9 +68,12 @@ public record RunInfo(
       throw new Malformed("the statements about a run are empty, or have a result of the cluster");
     }
     DueTime due = allowsDue && in.bool() ? DueTime.read(in) : null;
-    if (due != null && (!info.isJob || info.everyMillis > 0)) {
+    boolean withdraws = allowsWithdrawal && in.bool();
+    if (withdraws && due != null) {
+      throw new Malformed("a run states a schedule and withdraws it");
+    } else if ((due != null || withdraws) && (!info.isJob || info.everyMillis > 0)) {
       throw new Malformed("a run with a schedule is no job, or has an interval");
     }
-    return info.with(due);
+    return withdraws ? info.withdrawingSchedule() : info.with(due);
   }
 }

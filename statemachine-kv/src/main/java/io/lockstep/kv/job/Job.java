@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The recent runs of a job. Its times are those of the leader's wall clock. Below level 8 it has no
- * calendar, no pause and no waiters.
+ * calendar, no pause and no waiters. Below level 9 it has no unpaused spans and no skipped start.
  *
  * @param user the user whose request has created it
  * @param everyMillis the period in which it must succeed; 0 if no client has stated one
@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param calendar null unless it has a schedule. A job has a schedule or an interval, never both
  * @param pausedUntilMillis the end of its last pause; 0 if it has had none
  * @param waiters the last requests for its lock that begin no regular run
+ * @param unpaused the spans before its last pauses, the oldest first. All other time up to {@code
+ *     pausedUntilMillis} counts as paused
+ * @param skipped the last claim that has found its period done
  */
 public record Job(
     JobName name,
@@ -33,9 +36,15 @@ public record Job(
     List<Run> runs,
     @Nullable JobCalendar calendar,
     long pausedUntilMillis,
-    List<Waiter> waiters) {
+    List<Waiter> waiters,
+    List<Span> unpaused,
+    @Nullable SkippedStart skipped) {
   public static final int RUNS_MAX = 50;
   public static final int WAITERS_MAX = 8;
+  public static final int UNPAUSED_MAX = 8;
+
+  /** The time between two others, without both. */
+  public record Span(long afterMillis, long beforeMillis) {}
 
   /** A request for the lock of a job, and how its run will begin. */
   public record Waiter(TicketId ticket, RunStart start) {}
@@ -43,16 +52,17 @@ public record Job(
   public Job {
     runs = List.copyOf(runs);
     waiters = List.copyOf(waiters);
+    unpaused = List.copyOf(unpaused);
   }
 
   public static Job created(JobName name, String user, long now) {
-    return new Job(name, user, 0, now, null, List.of(), null, 0, List.of());
+    return new Job(name, user, 0, now, null, List.of(), null, 0, List.of(), List.of(), null);
   }
 
-  /** The job after a client has stated its interval or its schedule. */
+  /** The job after a client has stated its interval or its schedule, or withdrawn the schedule. */
   public Job stated(RunInfo info) {
     DueTime due = info.due();
-    if (due == null && info.everyMillis() == 0) {
+    if (due == null && info.everyMillis() == 0 && !(info.withdrawsSchedule() && calendar != null)) {
       return this;
     }
     JobCalendar stated = due == null ? null : JobCalendar.after(calendar, due);
@@ -65,7 +75,9 @@ public record Job(
         runs,
         stated,
         pausedUntilMillis,
-        waiters);
+        waiters,
+        unpaused,
+        skipped);
   }
 
   /** Whether a schedule or an interval says that it will run again. */
@@ -75,7 +87,32 @@ public record Job(
 
   public Job pausedUntil(long millis) {
     return new Job(
-        name, user, everyMillis, goodMillis, lastSuccess, runs, calendar, millis, waiters);
+        name,
+        user,
+        everyMillis,
+        goodMillis,
+        lastSuccess,
+        runs,
+        calendar,
+        millis,
+        waiters,
+        unpaused,
+        skipped);
+  }
+
+  /** Records that a pause begins, unless one goes on. */
+  public Job unpausedBefore(long now) {
+    if (pausedUntilMillis >= now) {
+      return this;
+    }
+    List<Span> kept =
+        new ArrayList<>(unpaused.subList(unpaused.size() == UNPAUSED_MAX ? 1 : 0, unpaused.size()));
+    kept.add(new Span(pausedUntilMillis, now));
+    return with(waiters, kept, skipped);
+  }
+
+  public Job withSkipped(SkippedStart start) {
+    return with(waiters, unpaused, start);
   }
 
   /** Remembers how the run of a request for the lock will begin, unless that is the usual way. */
@@ -203,10 +240,24 @@ public record Job(
 
   private Job withRuns(long good, @Nullable Run success, List<Run> changed) {
     return new Job(
-        name, user, everyMillis, good, success, changed, calendar, pausedUntilMillis, waiters);
+        name,
+        user,
+        everyMillis,
+        good,
+        success,
+        changed,
+        calendar,
+        pausedUntilMillis,
+        waiters,
+        unpaused,
+        skipped);
   }
 
   private Job withWaiters(List<Waiter> changed) {
+    return with(changed, unpaused, skipped);
+  }
+
+  private Job with(List<Waiter> changed, List<Span> spans, @Nullable SkippedStart start) {
     return new Job(
         name,
         user,
@@ -216,7 +267,9 @@ public record Job(
         runs,
         calendar,
         pausedUntilMillis,
-        changed);
+        changed,
+        spans,
+        start);
   }
 
   private List<Run> replace(Run before, Run after) {
@@ -237,6 +290,10 @@ public record Job(
       digest.add(pausedUntilMillis);
     }
     waiters.forEach(waiter -> waiter.start().addTo(digest).addNullable(waiter.ticket()));
+    unpaused.forEach(span -> digest.add(span.afterMillis()).add(span.beforeMillis()));
+    if (skipped != null) {
+      digest.add(skipped.owner()).add(skipped.period()).add(skipped.millis());
+    }
     return digest.value();
   }
 }

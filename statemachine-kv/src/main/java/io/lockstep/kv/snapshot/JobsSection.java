@@ -10,6 +10,7 @@ import io.lockstep.kv.job.Job;
 import io.lockstep.kv.job.JobCalendar;
 import io.lockstep.kv.job.Run;
 import io.lockstep.kv.job.RunStart;
+import io.lockstep.kv.job.SkippedStart;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
 
 /**
  * Encodes the jobs: one item for each, in the order of the names. Level 8 adds fields to each job
- * and each run, and a last item.
+ * and each run, and a last item. Level 9 adds fields to each job.
  */
 final class JobsSection {
   private JobsSection() {}
@@ -32,7 +33,11 @@ final class JobsSection {
     Fields.writeCount(out, state.jobs().jobs().size());
     MapCursor<JobName, Job> cursor = state.jobs().jobs().cursor();
     for (Job job = cursor.nextValue(); job != null; job = cursor.nextValue()) {
-      writeJob(out.begin(), job, hasSchedules);
+      ByteWriter item = out.begin();
+      writeJob(item, job, hasSchedules);
+      if (state.level() >= Level.NINTH) {
+        writeUnpausedAndSkipped(item, job);
+      }
       out.end();
     }
     if (hasSchedules) {
@@ -47,7 +52,7 @@ final class JobsSection {
     for (long left = Fields.readCount(in); left > 0; left--) {
       ByteReader item = in.next();
       name = Fields.ascending(name, new JobName(Fields.name(item), item.bool()));
-      state.jobs = state.jobs.with(readJob(item, name, hasSchedules));
+      state.jobs = state.jobs.with(readJob(item, name, state.level));
       item.end();
     }
     if (hasSchedules) {
@@ -80,7 +85,18 @@ final class JobsSection {
     }
   }
 
-  private static Job readJob(ByteReader in, JobName name, boolean hasSchedules) {
+  private static void writeUnpausedAndSkipped(ByteWriter out, Job job) {
+    out.varint(job.unpaused().size());
+    job.unpaused().forEach(span -> out.varint(span.afterMillis()).varint(span.beforeMillis()));
+    SkippedStart skipped = job.skipped();
+    out.bool(skipped != null);
+    if (skipped != null) {
+      out.bytes(skipped.owner()).bytes(skipped.period()).varint(skipped.millis());
+    }
+  }
+
+  private static Job readJob(ByteReader in, JobName name, int level) {
+    boolean hasSchedules = level >= Level.EIGHTH;
     return new Job(
         name,
         FieldCodec.text(in),
@@ -90,7 +106,15 @@ final class JobsSection {
         readList(in, Job.RUNS_MAX, () -> readRun(in, hasSchedules)),
         hasSchedules && in.bool() ? JobCalendar.read(in) : null,
         hasSchedules ? Fields.number(in) : 0,
-        hasSchedules ? readList(in, Job.WAITERS_MAX, () -> readWaiter(in)) : List.of());
+        hasSchedules ? readList(in, Job.WAITERS_MAX, () -> readWaiter(in)) : List.of(),
+        level >= Level.NINTH ? readList(in, Job.UNPAUSED_MAX, () -> readSpan(in)) : List.of(),
+        level >= Level.NINTH && in.bool()
+            ? new SkippedStart(in.bytes(), in.bytes(), Fields.number(in))
+            : null);
+  }
+
+  private static Job.Span readSpan(ByteReader in) {
+    return new Job.Span(Fields.number(in), Fields.number(in));
   }
 
   private static Job.Waiter readWaiter(ByteReader in) {

@@ -85,7 +85,7 @@ public final class ModelAnswers {
     all.remove(latest);
     Command command = request.command();
     boolean hasRoom = makeRoom(command) || model.level >= 4 && hasLessThanItsShare(key.scope());
-    QuotaExemption exemption = QuotaExemption.of(command);
+    QuotaExemption exemption = QuotaExemption.of(command, model.level);
     if (!hasRoom && (model.level < 4 || !passesFullTable(exemption))) {
       if (latest != null) {
         all.add(latest);

@@ -26,7 +26,7 @@ function reasons(job) {
   const failure = job.failing && job.runs.find((run) => !run.manual && !["running", "success"].includes(run.result));
   return [
     failure && (failure.result_detail ?? failure.result),
-    job.overrunning && job.run && `running for ${duration(job.run.duration_ms)}`,
+    job.run?.result === "running" && `running for ${duration(job.run.duration_ms)}`,
     job.late && job.missed?.length > 0 && `missed ${relative(Date.parse(job.missed[0]), job.now)}`,
     job.paused_until && `ends ${relative(Date.parse(job.paused_until), job.now)}`,
   ].filter(Boolean).join(", ");
