@@ -30,6 +30,12 @@ public final class CannedNode implements AutoCloseable {
   final List<String> bodies = new CopyOnWriteArrayList<>();
   private final HttpServer server;
 
+  /** The width of the terminal that gets the output; 0 for a pipe. */
+  int columns;
+
+  /** The output of the last command, with all its spaces. */
+  String output = "";
+
   public CannedNode() {
     try {
       server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
@@ -61,11 +67,16 @@ public final class CannedNode implements AutoCloseable {
     replies.addAll(List.of(responses));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Map<String, String> environment = Map.of("LOCKSTEP_ENDPOINTS", endpoint());
+    Map<String, String> environment =
+        columns == 0
+            ? Map.of("LOCKSTEP_ENDPOINTS", endpoint())
+            : Map.of("LOCKSTEP_ENDPOINTS", endpoint(), "COLUMNS", "" + columns, "NO_COLOR", "1");
     InputStream in = InputStream.nullInputStream();
     int actual =
-        Main.run(new Invocation(environment, in, out, err, false, false), arguments.split(" "));
-    String said = (out.toString(UTF_8) + err.toString(UTF_8)).replaceAll(" +", " ");
+        Main.run(
+            new Invocation(environment, in, out, err, columns > 0, false), arguments.split(" "));
+    output = out.toString(UTF_8);
+    String said = (output + err.toString(UTF_8)).replaceAll(" +", " ");
     assertEquals(status, actual, said);
     assertEquals(List.of(), List.copyOf(replies));
     assertFalse(said.contains("\033"), said);

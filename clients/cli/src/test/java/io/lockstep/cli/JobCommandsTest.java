@@ -29,6 +29,11 @@ class JobCommandsTest {
           .formatted(RUN, RUN);
   private static final String PAUSED =
       "{'name':'quiet','state':'running','paused':true,'paused_until':'2027-04-15T12:00:00Z'}";
+  private static final String CONFLICTING =
+      """
+      {'name':'split','state':'ok','schedule':{'cron':'@daily','zone':'UTC'},
+       'other_schedule':{'cron':'@hourly','zone':'UTC'}}
+      """;
   private static final String WARNING =
       "different schedules for the job 'report', 0 3 * * * in Europe/Berlin and @daily in UTC";
 
@@ -77,6 +82,60 @@ class JobCommandsTest {
         "quiet running, paused ",
         " - 2027-04-1",
         WARNING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "20, NAME STATE",
+    "80, NAME STATE LAST SUCCESS DURATION RESULT",
+    "120, NAME STATE LAST SUCCESS DURATION OWNER RESULT NEXT DUE",
+    "300, NAME STATE LAST SUCCESS DURATION OWNER REFUSED RESULT SCHEDULE NEXT DUE MISSED"
+  })
+  void terminalGetsTheProblemsFirstAndTheColumnsThatFit(int columns, String headings) {
+    node.columns = columns;
+
+    List<String> lines = node.run(0, "jobs", page(PLAIN, SCHEDULED, CONFLICTING)).lines().toList();
+
+    assertEquals(headings, lines.get(0));
+    assertTrue(lines.get(1).startsWith("report running, overrunning, late, conflicting"));
+    assertTrue(lines.get(2).startsWith("split conflicting"), lines::toString);
+    assertTrue(lines.get(3).startsWith("plain ok"), lines::toString);
+    assertEquals(columns > 20, node.output.lines().allMatch(line -> line.length() <= columns));
+  }
+
+  @Test
+  void pipeKeepsTheOrderOfTheNamesAndProblemsOmitsTheOtherJobs() {
+    String page = page(PLAIN, PAUSED, CONFLICTING);
+
+    assertHas(node.run(0, "jobs", page), "PAUSED UNTIL\nplain ok ");
+    assertHas(node.run(0, "jobs --problems", page), "MISSED\nsplit conflicting ");
+    node.run(0, "jobs --problems -o json", page);
+    assertEquals(1, Json.parse(node.output).list("items").size());
+  }
+
+  @Test
+  void showNamesTheLastStartThatFoundItsPeriodDone() {
+    String job =
+        """
+        {'name':'a','state':'late','last_skipped_start':
+          {'owner':'db1','period':'2027-03-14T02:00:00Z','start_time':'2027-03-15T12:00:00Z'}}
+        """;
+
+    assertHas(
+        node.run(0, "jobs show a", job),
+        "Last start that found its period done: 2027-03-1",
+        ", by db1, for the period 2027-03-14T02:00:00Z.\n");
+  }
+
+  @Test
+  void reopenWithAWrongTimeNamesThatTime() {
+    assertHas(
+        node.run(
+            1,
+            "jobs reopen report --due 2027-03-29T04:00",
+            SCHEDULED,
+            problem(404, "name-not-found")),
+        "'report' has no finished period 2027-03-29T04:00:00+02:00");
   }
 
   @Test

@@ -26,6 +26,11 @@ public final class Table {
     return this;
   }
 
+  /** The length of the longest line. */
+  public int width() {
+    return lines().stream().mapToInt(Table::width).max().orElseThrow();
+  }
+
   /** The line of headings, then one line for each row. */
   List<String> lines() {
     int[] widths = new int[rows.get(0).size()];

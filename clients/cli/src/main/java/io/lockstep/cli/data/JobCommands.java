@@ -46,7 +46,9 @@ public final class JobCommands {
         "A job is each name of once, each lock of ShedLock, and each lock with --job,"
             + " --every or --cron.",
         "If a job has a schedule, further columns show the next due time and the newest missed"
-            + " one, with the number of other recent misses."
+            + " one, with the number of other recent misses.",
+        "A terminal gets the jobs with problems first, and only the columns that fit. A pipe gets"
+            + " all columns, in the order of the names."
       },
       footer = "Example: lockstep jobs --prefix billing/")
   public static final class ListAll extends ClusterCommand {
@@ -55,6 +57,11 @@ public final class JobCommands {
         paramLabel = "TEXT",
         description = "List only the names that start with this text.")
     @Nullable String prefix;
+
+    @Option(
+        names = "--problems",
+        description = "List only the jobs that are failing, late, overrunning or conflicting.")
+    boolean onlyProblems;
 
     @Mixin final StaleOption consistency = new StaleOption();
 
@@ -70,7 +77,14 @@ public final class JobCommands {
         page = read(api(), consistency.addTo(request));
         jobs.addAll(page.list("items"));
       } while (page.flag("more"));
-      output().result(page.put("items", jobs), JobOutput.list(jobs, Times.of(invocation())));
+      jobs.removeIf(job -> onlyProblems && !JobOutput.hasProblem(job));
+      Times times = Times.of(invocation());
+      output()
+          .result(
+              page.put("items", jobs),
+              output().isTerminal()
+                  ? JobOutput.fitted(jobs, times, invocation().columns())
+                  : JobOutput.list(jobs, times, onlyProblems));
       output().flush();
       jobs.forEach(job -> JobOutput.warning(job).ifPresent(output()::warn));
       if (!page.flag("recording")) {
@@ -119,7 +133,7 @@ public final class JobCommands {
       Json job = read(api(), consistency.addTo(ApiRequest.get(path()).query("kind", kind)));
       Times times = Times.of(invocation());
       if (!output().isJson()) {
-        JobOutput.summary(job, times).forEach(output()::line);
+        JobOutput.summary(job, times, output().isTerminal()).forEach(output()::line);
       }
       output().result(job, JobOutput.runs(job.list("runs"), times));
       output().flush();
@@ -219,7 +233,18 @@ public final class JobCommands {
       String field = due == null ? "period" : "due";
       String value = due == null ? Objects.requireNonNull(period) : withOffset(due);
       ApiRequest request = ApiRequest.post("/v1/once/" + ApiRequest.escape(name) + ":reopen");
-      Json result = change(api(), request.body(Json.object().put(field, value)));
+      Json result;
+      try {
+        result = change(api(), request.body(Json.object().put(field, value)));
+      } catch (LockstepException e) {
+        if (!e.code().equals("name-not-found")) {
+          throw e;
+        }
+        throw new CommandException(
+            Failures.of(e).status(),
+            "'%s' has no finished period %s: 'lockstep jobs show' lists its runs (%s)"
+                .formatted(name, value, e.code()));
+      }
       return report(output(), result, "The job '" + name + "' can run again for " + value + ".");
     }
 

@@ -4,9 +4,12 @@ import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.Json;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,13 +22,59 @@ final class JobOutput {
     }
   }
 
+  private static final List<String> BY_IMPORTANCE =
+      List.of(
+          "LAST SUCCESS",
+          "RESULT",
+          "NEXT DUE",
+          "SCHEDULE",
+          "EVERY",
+          "MISSED",
+          "PAUSED UNTIL",
+          "DURATION",
+          "OWNER",
+          "REFUSED");
+
   private JobOutput() {}
 
-  static Table list(List<Json> jobs, Times times) {
-    return table(
-        jobs,
+  /** All columns, in the order that scripts expect. */
+  static Table list(List<Json> jobs, Times times, boolean namesProblems) {
+    return table(jobs, jobColumns(times, namesProblems));
+  }
+
+  /** The jobs with problems first, and the columns that have a value and fit. */
+  static Table fitted(List<Json> jobs, Times times, int width) {
+    List<Json> rows = jobs.stream().sorted(Comparator.comparing(job -> !hasProblem(job))).toList();
+    List<Column> all = jobColumns(times, true);
+    List<String> chosen = new ArrayList<>(List.of("NAME", "STATE"));
+    Supplier<Table> table =
+        () -> table(rows, all.stream().filter(c -> chosen.contains(c.heading)).toList());
+    for (String heading : BY_IMPORTANCE) {
+      Column column = all.stream().filter(c -> c.heading.equals(heading)).findAny().orElseThrow();
+      chosen.add(heading);
+      if (rows.stream().allMatch(row -> Objects.toString(column.cell.apply(row), "").isEmpty())
+          || table.get().width() > width) {
+        chosen.remove(heading);
+      }
+    }
+    return table.get();
+  }
+
+  static boolean hasProblem(Json job) {
+    return !problems(job).isEmpty();
+  }
+
+  private static List<String> problems(Json job) {
+    return Stream.concat(
+            Stream.of("overrunning", "failing", "late").filter(job::flag),
+            job.has("other_schedule") ? Stream.of("conflicting") : Stream.empty())
+        .toList();
+  }
+
+  private static List<Column> jobColumns(Times times, boolean namesProblems) {
+    return List.of(
         new Column("NAME", job -> Fields.bytes(job, "name")),
-        new Column("STATE", JobOutput::state),
+        new Column("STATE", job -> state(job, namesProblems)),
         new Column("EVERY", job -> Fields.duration(job, "every_ms")),
         new Column("LAST SUCCESS", job -> lastSuccess(job, times)),
         new Column("DURATION", job -> Fields.duration(job.get("run"), "duration_ms")),
@@ -41,20 +90,21 @@ final class JobOutput {
   static Table runs(List<Json> runs, Times times) {
     return table(
         runs,
-        new Column("START", run -> Fields.time(run, "start_time", times)),
-        new Column("DURATION", run -> Fields.duration(run, "duration_ms")),
-        new Column("OWNER", run -> Fields.text(run, "owner")),
-        new Column("PERIOD", run -> Fields.text(run, "period")),
-        new Column("TOKEN", run -> run.number("token")),
-        new Column("REFUSED", run -> run.number("refused")),
-        new Column("RESULT", Fields::result),
-        new Column("DUE", "due", run -> Fields.text(run, "due")),
-        new Column("MANUAL", "manual", run -> run.flag("manual") ? "yes" : ""));
+        List.of(
+            new Column("START", run -> Fields.time(run, "start_time", times)),
+            new Column("DURATION", run -> Fields.duration(run, "duration_ms")),
+            new Column("OWNER", run -> Fields.text(run, "owner")),
+            new Column("PERIOD", run -> Fields.text(run, "period")),
+            new Column("TOKEN", run -> run.number("token")),
+            new Column("REFUSED", run -> run.number("refused")),
+            new Column("RESULT", Fields::result),
+            new Column("DUE", "due", run -> Fields.text(run, "due")),
+            new Column("MANUAL", "manual", run -> run.flag("manual") ? "yes" : "")));
   }
 
-  private static Table table(List<Json> rows, Column... columns) {
+  private static Table table(List<Json> rows, List<Column> columns) {
     List<Column> shown =
-        Stream.of(columns)
+        columns.stream()
             .filter(c -> c.needs.isEmpty() || rows.stream().anyMatch(row -> row.has(c.needs)))
             .toList();
     Table table = new Table(shown.stream().map(Column::heading).toArray(String[]::new));
@@ -63,9 +113,10 @@ final class JobOutput {
   }
 
   /** The lines above the runs of one job. */
-  static List<String> summary(Json job, Times times) {
+  static List<String> summary(Json job, Times times, boolean namesProblems) {
     List<String> lines = new ArrayList<>();
-    lines.add("State: " + state(job) + ". Last success: " + lastSuccess(job, times) + ".");
+    lines.add(
+        "State: " + state(job, namesProblems) + ". Last success: " + lastSuccess(job, times) + ".");
     if (job.has("paused_until")) {
       lines.add("Paused until " + Fields.time(job, "paused_until", times) + ".");
     }
@@ -82,6 +133,16 @@ final class JobOutput {
       lines.add(
           missed.stream().map(Json::asText).collect(Collectors.joining(", ", "Missed: ", ".")));
     }
+    if (job.has("last_skipped_start")) {
+      Json start = job.get("last_skipped_start");
+      String owner = start.text("owner", "");
+      lines.add(
+          "Last start that found its period done: %s%s, for the period %s."
+              .formatted(
+                  Fields.time(start, "start_time", times),
+                  owner.isEmpty() ? "" : ", by " + owner,
+                  Fields.bytes(start, "period")));
+    }
     return lines;
   }
 
@@ -97,10 +158,15 @@ final class JobOutput {
                 schedule(job, "other_schedule")));
   }
 
-  private static String state(Json job) {
-    String state = job.text("state");
+  /** Without {@code namesProblems}, it has only the words that scripts know. */
+  private static String state(Json job, boolean namesProblems) {
+    List<String> words = new ArrayList<>(List.of(job.text("state")));
+    if (namesProblems && hasProblem(job)) {
+      words.remove("ok");
+      words.addAll(problems(job));
+    }
     return Stream.concat(
-            Stream.of(state), Stream.of("overrunning", "late", "paused").filter(job::flag))
+            words.stream(), Stream.of("overrunning", "late", "paused").filter(job::flag))
         .distinct()
         .collect(Collectors.joining(", "));
   }
