@@ -33,6 +33,9 @@ public interface FixedLock {
    */
   boolean extend(Duration time);
 
+  /** Sets the result that the release reports to the history and to the list of jobs. */
+  default void setResult(WorkResult result) {}
+
   /**
    * Releases the lock, also on an interrupted thread.
    *

@@ -85,6 +85,15 @@ public interface LockBuilder {
     throw Defaults.unsupported(this, "job");
   }
 
+  /**
+   * As {@link #job()}, and the run withdraws the schedule that the cluster has for the job. Below
+   * level 9 the schedule stays.
+   */
+  @CheckReturnValue
+  default LockBuilder unscheduledJob() {
+    return job();
+  }
+
   /** Shares the lock with other shared holders. Several locks together cannot be shared. */
   @CheckReturnValue
   LockBuilder shared();

@@ -8,6 +8,7 @@ import io.lockstep.client.Schedule;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +37,9 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
   private final Lockstep client;
   private final String prefix;
   private final Map<String, Duration> periods;
-  private final Function<LockConfiguration, Optional<Schedule>> schedules;
+
+  /** Null if the jobs withdraw their schedules. */
+  private final @Nullable Function<LockConfiguration, Optional<Schedule>> schedules;
 
   /** For each job whose schedule the cluster has refused, the attempts that will still omit it. */
   private final Map<String, Integer> refused = new ConcurrentHashMap<>();
@@ -54,7 +58,7 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
       Lockstep client,
       String prefix,
       Map<String, Duration> periods,
-      Function<LockConfiguration, Optional<Schedule>> schedules) {
+      @Nullable Function<LockConfiguration, Optional<Schedule>> schedules) {
     this.schedules = schedules;
     this.periods = periods;
     this.client = client;
@@ -74,7 +78,16 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
    */
   public LockstepLockProvider withSchedules(
       Function<LockConfiguration, Optional<Schedule>> schedules) {
-    return new LockstepLockProvider(client, prefix, periods, schedules);
+    return new LockstepLockProvider(
+        client, prefix, periods, Objects.requireNonNull(schedules, "schedules"));
+  }
+
+  /**
+   * Returns a provider whose runs withdraw the schedules that the cluster has for their jobs. Below
+   * level 9 the schedules stay.
+   */
+  public LockstepLockProvider withoutSchedules() {
+    return new LockstepLockProvider(client, prefix, periods, null);
   }
 
   /**
@@ -88,7 +101,7 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
     String name = configuration.getName();
     try {
       return tryAcquire(configuration)
-          .map(lock -> new JobRun(client, lock))
+          .map(JobRun::start)
           .map(run -> new JobLock(configuration, run, JobLocks.register(name, run)));
     } catch (LockstepException e) {
       throw failure("take", prefix + name, e);
@@ -102,6 +115,9 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
     Duration every = periods.get(name);
     if (every != null) {
       return builder.job(every).tryAcquireFor(ttl);
+    }
+    if (schedules == null) {
+      return builder.unscheduledJob().tryAcquireFor(ttl);
     }
     Integer left = refused.computeIfPresent(name, (job, attempts) -> Math.max(-1, attempts - 1));
     boolean omitsSchedule = left != null && left >= 0;
@@ -169,7 +185,7 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
       unregister.run();
       Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - start);
       try {
-        if (!run.releaseAfter(rest)) {
+        if (!run.lock().releaseAfter(rest)) {
           LOG.warn(
               "The lock '{}' ended before its job did, so another instance may have run the"
                   + " job at the same time. Check that lockAtMostFor ({}) is long enough.",

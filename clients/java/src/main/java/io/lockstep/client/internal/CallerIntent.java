@@ -63,6 +63,10 @@ record CallerIntent(
     return with(JOB, every == null ? "true" : Request.duration(every));
   }
 
+  CallerIntent asUnscheduledJob() {
+    return asJob(null).with("Lockstep-Schedule", "none");
+  }
+
   boolean statesInterval() {
     return !headers.getOrDefault(JOB, "true").equals("true");
   }

@@ -6,11 +6,13 @@ import io.lockstep.client.GrantLostException;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import io.lockstep.client.WorkResult;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /** A lock that the client does not renew. */
 final class HeldFixedLock implements FixedLock {
@@ -26,6 +28,7 @@ final class HeldFixedLock implements FixedLock {
 
   private volatile long deadline;
   private volatile boolean ended;
+  private volatile @Nullable WorkResult result;
 
   private HeldFixedLock(GrantClient grants, GrantId id, Json granted, long deadline) {
     this.grants = grants;
@@ -101,6 +104,11 @@ final class HeldFixedLock implements FixedLock {
   }
 
   @Override
+  public void setResult(WorkResult stated) {
+    result = stated;
+  }
+
+  @Override
   public boolean releaseAfter(Duration delay) {
     ended = true;
     Duration positive = delay.isNegative() ? Duration.ZERO : delay;
@@ -123,7 +131,8 @@ final class HeldFixedLock implements FixedLock {
     if (delay.compareTo(Duration.ZERO) > 0) {
       body.put("after", wholeMillis(delay));
     }
-    return id.post("release", body).retry(ApiRequest.Retry.REPEATABLE);
+    return HeldGrant.withResult(
+        id.post("release", body).retry(ApiRequest.Retry.REPEATABLE), result);
   }
 
   private long now() {

@@ -222,15 +222,14 @@ public class HeldGrant extends Held implements Grant {
   }
 
   private Request leaseDeletion() {
-    return withResult(LeaseClient.deletion(id.lease()));
+    return withResult(LeaseClient.deletion(id.lease()), result);
   }
 
   private Request releaseRequest() {
-    return withResult(id.release());
+    return withResult(id.release(), result);
   }
 
-  private Request withResult(Request request) {
-    WorkResult known = result;
+  static Request withResult(Request request, @Nullable WorkResult known) {
     return known == null ? request : request.header("Lockstep-Result", known.toString());
   }
 

@@ -61,6 +61,11 @@ record LockRequest(GrantClient grants, GrantRequest request) implements LockBuil
     return new LockRequest(grants, request.withSchedule(schedule));
   }
 
+  @Override
+  public LockBuilder unscheduledJob() {
+    return new LockRequest(grants, request.withIntent(CallerIntent::asUnscheduledJob));
+  }
+
   private static IllegalArgumentException intervalAndSchedule() {
     return new IllegalArgumentException(
         "The job has both an interval and a schedule. Give only one of them.");

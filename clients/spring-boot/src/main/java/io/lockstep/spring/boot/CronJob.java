@@ -4,30 +4,65 @@ import io.lockstep.client.Schedule;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
+import org.springframework.util.function.SingletonSupplier;
 
-/** The schedule of a {@code @Scheduled}, and the shortest time between two of its due times. */
-record CronJob(Schedule schedule, Duration shortestGap) {
+/** The cron expression of a {@code @Scheduled}. */
+final class CronJob {
   /** For a daily job, these include a change to summer time. */
   private static final int DUE_TIMES = 400;
 
-  /** The result is empty for a fixed rate, a fixed delay and a disabled expression. */
-  static Optional<CronJob> of(Scheduled annotation, StringValueResolver resolver) {
+  private final String expression;
+  private final SingletonSupplier<ZoneId> zone;
+  private final SingletonSupplier<Duration> shortestGap;
+
+  private CronJob(String expression, SingletonSupplier<ZoneId> zone) {
+    this.expression = expression;
+    this.zone = zone;
+    this.shortestGap =
+        SingletonSupplier.of(() -> shortestGap(CronExpression.parse(expression), zone.obtain()));
+  }
+
+  /**
+   * The result is empty for a fixed rate, a fixed delay and a disabled expression.
+   *
+   * @param zoneOfScheduler takes the qualifier of a scheduler, which exists only at the first run
+   */
+  static Optional<CronJob> of(
+      Scheduled annotation,
+      StringValueResolver resolver,
+      Function<String, ZoneId> zoneOfScheduler) {
     String cron = resolver.resolveStringValue(annotation.cron());
     if (cron == null || !CronExpression.isValidExpression(cron)) {
       return Optional.empty();
     }
     String name = resolver.resolveStringValue(annotation.zone());
-    ZoneId zone =
+    String scheduler =
+        Objects.requireNonNullElse(resolver.resolveStringValue(annotation.scheduler()), "");
+    SingletonSupplier<ZoneId> zone =
         name == null || name.isBlank()
-            ? ZoneId.systemDefault()
-            : StringUtils.parseTimeZoneString(name).toZoneId();
-    return Optional.of(
-        new CronJob(Schedule.cron(cron, zone), shortestGap(CronExpression.parse(cron), zone)));
+            ? SingletonSupplier.of(() -> zoneOfScheduler.apply(scheduler))
+            : SingletonSupplier.of(StringUtils.parseTimeZoneString(name).toZoneId());
+    return Optional.of(new CronJob(cron, zone));
+  }
+
+  String expression() {
+    return expression;
+  }
+
+  Schedule schedule() {
+    return Schedule.cron(expression, zone.obtain());
+  }
+
+  /** The shortest time between two due times. */
+  Duration shortestGap() {
+    return shortestGap.obtain();
   }
 
   private static Duration shortestGap(CronExpression cron, ZoneId zone) {

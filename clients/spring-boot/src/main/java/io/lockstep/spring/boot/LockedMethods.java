@@ -2,6 +2,7 @@ package io.lockstep.spring.boot;
 
 import io.lockstep.client.Schedule;
 import java.lang.reflect.Method;
+import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,9 @@ import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
@@ -25,6 +28,7 @@ import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.Environment;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.config.CronTask;
@@ -62,6 +66,9 @@ final class LockedMethods
 
   private volatile Collection<ScheduledTaskHolder> schedulers = List.of();
 
+  /** Without a bean, Spring creates a scheduler after all singletons. */
+  private volatile ZoneId zoneAtStart = ZoneId.systemDefault();
+
   /** Spring creates a post-processor before it can bind {@link LockstepProperties}. */
   LockedMethods(ConfigurableListableBeanFactory beans, Environment environment) {
     this.beans = beans;
@@ -75,9 +82,30 @@ final class LockedMethods
   Optional<Schedule> scheduleOf(LockConfiguration lock) {
     Collection<Optional<CronJob>> jobs = methods.getOrDefault(lock.getName(), Map.of()).values();
     return (jobs.size() == 1 ? jobs.iterator().next() : Optional.<CronJob>empty())
+        .filter(job -> isScheduled(job.expression()))
         .filter(job -> lock.getLockAtLeastFor().compareTo(job.shortestGap()) < 0)
-        .map(CronJob::schedule)
-        .filter(schedule -> isScheduled(schedule.expression()));
+        .map(CronJob::schedule);
+  }
+
+  /**
+   * Spring reads an expression without a zone by the clock of its scheduler. That clock has the
+   * JVM's zone from the time at which the scheduler was created.
+   */
+  private ZoneId zoneOfScheduler(String qualifier) {
+    try {
+      return scheduler(qualifier).getClock().getZone();
+    } catch (BeansException noSuchBean) {
+      return zoneAtStart;
+    }
+  }
+
+  /** Chooses the bean as Spring does. */
+  private TaskScheduler scheduler(String qualifier) {
+    if (!qualifier.isEmpty()) {
+      return BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TaskScheduler.class, qualifier);
+    }
+    TaskScheduler unique = beans.getBeanProvider(TaskScheduler.class).getIfUnique();
+    return unique != null ? unique : beans.getBean("taskScheduler", TaskScheduler.class);
   }
 
   /** It is not if scheduling is off, or if a placeholder has a new random value each time. */
@@ -97,6 +125,7 @@ final class LockedMethods
 
   @Override
   public void afterSingletonsInstantiated() {
+    zoneAtStart = ZoneId.systemDefault();
     schedulers = beans.getBeansOfType(ScheduledTaskHolder.class, false, false).values();
   }
 
@@ -153,7 +182,9 @@ final class LockedMethods
     Set<Scheduled> all =
         AnnotatedElementUtils.getMergedRepeatableAnnotations(
             method, Scheduled.class, Schedules.class);
-    return all.size() == 1 ? CronJob.of(all.iterator().next(), resolver) : Optional.empty();
+    return all.size() == 1
+        ? CronJob.of(all.iterator().next(), resolver, this::zoneOfScheduler)
+        : Optional.empty();
   }
 
   private static boolean isLocked(Method method) {

@@ -1,10 +1,13 @@
 package io.lockstep.spring.boot;
 
 import io.lockstep.client.Lockstep;
+import io.lockstep.client.Schedule;
 import io.lockstep.shedlock.LockstepLockProvider;
 import io.lockstep.spring.integration.LockstepLockRegistry;
 import io.lockstep.spring.integration.LockstepLockRegistry6;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.time.ZoneOffset;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -43,8 +46,14 @@ public final class LockstepAutoConfiguration {
     @ConditionalOnMissingBean(LockProvider.class)
     LockstepLockProvider lockstepLockProvider(
         Lockstep client, LockstepProperties properties, LockedMethods methods) {
-      return new LockstepLockProvider(client, properties.lockPrefix())
-          .withSchedules(methods::scheduleOf);
+      LockstepLockProvider provider = new LockstepLockProvider(client, properties.lockPrefix());
+      Duration grace = properties.jobGrace();
+      // A wrong grace stops the start, and not the first job.
+      InvalidPropertyException.naming(
+          "lockstep.job-grace", () -> Schedule.cron("@daily", ZoneOffset.UTC).grace(grace));
+      return properties.reportJobs()
+          ? provider.withSchedules(lock -> methods.scheduleOf(lock).map(one -> one.grace(grace)))
+          : provider.withoutSchedules();
     }
   }
 

@@ -22,6 +22,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param authTokenFile File with the token, if auth-token is not set. The client follows its
  *     changes.
  * @param reportJobs Whether to report the results and the cron schedules of ShedLock's jobs.
+ * @param jobGrace Time after a due time in which a job may begin without being late, from 1s to 7d.
  */
 @ConfigurationProperties(prefix = "lockstep", ignoreUnknownFields = false)
 public record LockstepProperties(
@@ -33,11 +34,36 @@ public record LockstepProperties(
     @DefaultValue("") String lockPrefix,
     @DefaultValue("15s") Duration lockTtl,
     @Nullable String authTokenFile,
-    @DefaultValue("true") boolean reportJobs) {
+    @DefaultValue("true") boolean reportJobs,
+    @DefaultValue("10m") Duration jobGrace) {
 
   /** Spring binds the properties with this constructor. */
   @ConstructorBinding
   public LockstepProperties {}
+
+  /** Creates properties with the default grace. */
+  public LockstepProperties(
+      List<String> endpoints,
+      @Nullable String certs,
+      @Nullable String authToken,
+      Duration timeout,
+      @Nullable String owner,
+      String lockPrefix,
+      Duration lockTtl,
+      @Nullable String authTokenFile,
+      boolean reportJobs) {
+    this(
+        endpoints,
+        certs,
+        authToken,
+        timeout,
+        owner,
+        lockPrefix,
+        lockTtl,
+        authTokenFile,
+        reportJobs,
+        Duration.ofMinutes(10));
+  }
 
   /** Creates properties with which the starter reports jobs. */
   public LockstepProperties(

@@ -167,7 +167,34 @@ class JobReportsIT {
   }
 
   @Test
-  void propertyTurnsBothReportsOff() {
+  void graceComesFromItsPropertyAndAWrongOneStopsTheStart() {
+    runner
+        .withPropertyValues("lockstep.job-grace=2h")
+        .run(context -> context.getBean(Jobs.class).report());
+    assertEquals(7_200_000, job("report").get("schedule").number("grace_ms"));
+
+    runner
+        .withPropertyValues("lockstep.job-grace=8d")
+        .run(
+            context -> {
+              String failure = String.valueOf(context.getStartupFailure());
+              assertTrue(failure.contains("lockstep.job-grace is not valid"), failure);
+            });
+  }
+
+  @Test
+  void replicaThatDoesNotScheduleTheJobLeavesItsSchedule() {
+    runner.run(context -> context.getBean(Jobs.class).report());
+    runner.withPropertyValues("job.cron=-").run(context -> context.getBean(Jobs.class).report());
+
+    assertEquals(LEAP_DAY, job("report").get("schedule").text("cron"));
+  }
+
+  @Test
+  void propertyTurnsBothReportsOffAndWithdrawsTheSchedule() {
+    runner.run(context -> context.getBean(Jobs.class).report());
+    assertTrue(job("report").has("schedule"));
+
     runner
         .withPropertyValues("lockstep.report-jobs=off")
         .run(context -> context.getBean(Jobs.class).report());

@@ -10,7 +10,9 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
+import io.lockstep.client.WorkResult;
 import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepFaults;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.shedlock.JobLocks;
 import io.lockstep.shedlock.LockstepLockProvider;
@@ -30,6 +32,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.LockingTaskExecutor;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -179,6 +182,30 @@ class LockProviderIT {
               .getMessage();
 
       assertTrue(message.contains(endpoint), message);
+    }
+  }
+
+  @Test
+  void resultGoesWithAReleaseThatEndsInTheBackground(LockstepFaults faults) {
+    try (Lockstep brief =
+        Lockstep.builder().endpoints(faults.endpoint()).timeout(Duration.ofSeconds(1)).build()) {
+      LockProvider cutOff = new LockstepLockProvider(brief);
+      SimpleLock lock =
+          Awaitility.await()
+              .pollInSameThread()
+              .atMost(Duration.ofMinutes(2))
+              .ignoreException(LockException.class)
+              .until(() -> cutOff.lock(job("silent", HOUR, Duration.ZERO)), Optional::isPresent)
+              .orElseThrow();
+      JobLocks.resultReporter().accept(WorkResult.failure("Broken"));
+      faults.cutOff();
+
+      assertThrows(LockException.class, lock::unlock);
+      faults.reconnect();
+
+      until("the release", () -> client.lock("silent").status().holders().isEmpty());
+      var listed = client.http().call(ApiRequest.get("/v1/jobs/silent")).json();
+      assertEquals("Broken", listed.get("run").text("result_detail", ""));
     }
   }
 
