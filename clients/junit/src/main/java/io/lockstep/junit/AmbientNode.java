@@ -60,7 +60,7 @@ final class AmbientNode implements AutoCloseable {
     if (IN_USE.isEmpty()) {
       return null;
     }
-    String caller = RunningTests.ofCaller();
+    String caller = TestRuns.ofCaller();
     for (Iterator<AmbientNode> nodes = IN_USE.descendingIterator(); nodes.hasNext(); ) {
       AmbientNode node = nodes.next();
       if (caller.startsWith(node.test) || node.test.startsWith(caller)) {

@@ -34,9 +34,7 @@ final class SpringNode implements ContextCustomizerFactory {
     }
 
     void add(Class<?> test) {
-      nodes
-          .computeIfAbsent(test, key -> new AmbientNode(RunningTests.of(test), () -> endpoint))
-          .open();
+      nodes.computeIfAbsent(test, key -> new AmbientNode(TestRuns.of(test), () -> endpoint)).open();
     }
 
     void remove(Class<?> test) {

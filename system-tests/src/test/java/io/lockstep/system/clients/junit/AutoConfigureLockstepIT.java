@@ -1,6 +1,7 @@
 package io.lockstep.system.clients.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,9 +14,14 @@ import io.lockstep.junit.LockstepNode;
 import io.lockstep.spring.boot.LockstepAutoConfiguration;
 import io.lockstep.system.harness.Program;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -41,6 +47,38 @@ class AutoConfigureLockstepIT {
 
     @Value("${lockstep-test.zookeeper}")
     String zooKeeper;
+  }
+
+  /** Makes the calls of Spring's runners for JUnit 4 and TestNG. */
+  static final class OtherRunner {
+    public static void main(String[] arguments) throws Exception {
+      var spring = new TestContextManager(Shop.class);
+      Shop shop = new Shop();
+      spring.beforeTestClass();
+      spring.prepareTestInstance(shop);
+      spring.beforeTestMethod(shop, Object.class.getMethod("toString"));
+      shop.client.kv().put("greeting", "from the test node");
+      try (Lockstep own = Lockstep.builder().build()) {
+        System.out.println(own.kv().get("greeting").orElseThrow().text());
+      }
+      spring.afterTestClass();
+    }
+  }
+
+  @Test
+  void annotationWorksWithoutJunit5(@TempDir Path folder) throws Exception {
+    String classPath =
+        Stream.of(System.getProperty("java.class.path").split(":", -1))
+            .filter(entry -> !entry.contains("/org/junit/"))
+            .collect(Collectors.joining(":"));
+    assertFalse(classPath.contains("junit-platform"), classPath);
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    String home = "-Dlockstep.home=" + System.getProperty("lockstep.home");
+    List<String> arguments = List.of(home, "-cp", classPath, OtherRunner.class.getName());
+
+    try (Program runner = new Program(folder, java, arguments)) {
+      assertTrue(runner.ok().contains("from the test node"), runner.log());
+    }
   }
 
   @Test
