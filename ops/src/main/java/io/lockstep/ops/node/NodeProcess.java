@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.zone.ZoneRulesProvider;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -119,6 +120,10 @@ public final class NodeProcess {
 
   private void startUp() throws StartupException, InterruptedException {
     LOG.info("{} starts with the data in {}", config.id(), config.data());
+    LOG.info(
+        "{} has the time zone rules {}",
+        config.id(),
+        ZoneRulesProvider.getVersions("UTC").lastKey());
     String system = System.getProperty("os.name");
     if (!"Linux".equals(system)) {
       LOG.warn("use a node on {} only for development and tests: production needs Linux", system);

@@ -3,6 +3,7 @@ package io.lockstep.system.packaging;
 import static io.lockstep.system.packaging.Checkout.TOP;
 import static io.lockstep.system.packaging.Checkout.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +11,7 @@ import io.lockstep.kv.command.Level;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.zone.ZoneRulesProvider;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -83,6 +85,24 @@ class ReleaseFilesTest {
   void pythonPageInstallsTheWheelOfTheReleaseFirst() {
     String page = Checkout.read("docs/reference/python-client.md");
     assertTrue(page.contains("```\npip install lockstep_client-*.whl\n"));
+  }
+
+  @Test
+  void checkFailsOnlyIfTheMachineHasNewerZoneRulesThanJava() throws Exception {
+    String bundled = ZoneRulesProvider.getVersions("UTC").lastKey();
+    String script =
+        """
+        for version in 1999z "$BUNDLED" 2999a; do
+          echo "# version $version" > tzdata.zi
+          TZDIR=$PWD "$TOP/packaging/check-zone-rules" 2>&1 && echo passed || echo failed
+        done
+        """;
+    NewUser user = new NewUser(folder).set("TOP", TOP).set("JAVA_HOME", Checkout.JDK);
+
+    assertLinesMatch(
+        List.of(
+            "passed", "passed", ".* rules " + bundled + ", but this machine has 2999a.*", "failed"),
+        user.set("BUNDLED", bundled).run(script).lines().toList());
   }
 
   @Test

@@ -209,6 +209,7 @@ class OperatorTasksIT {
           Scrape.of(node, 200, files.get(node + "/metrics.txt")).has("lockstep_raft_has_leader"));
       assertHas(files.get(node + "/settings.txt"), "^id=" + node + "\n");
       assertHas(files.get(node + "/log.txt"), node + " starts with the data");
+      assertHas(files.get(node + "/log.txt"), node + " has the time zone rules 20");
       assertHas(files.get(node + "/threads.txt"), "\"apply\" .*\tat ");
     }
     assertHas(files.get("n1/log.txt"), "force-release lock=\"debug\" reason=\"leaked:");
