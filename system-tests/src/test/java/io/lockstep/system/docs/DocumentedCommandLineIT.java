@@ -57,6 +57,8 @@ class DocumentedCommandLineIT {
 
   @Test
   void commandsWorkWhenPasted(@TempDir Path directory) throws Exception {
+    Tools.require("jq", "jq");
+    Tools.require("ruby", "ruby");
     runOnNewCluster(directory, pages());
   }
 
@@ -194,6 +196,7 @@ class DocumentedCommandLineIT {
     List<Step> steps = steps(read(page));
     assertFalse(steps.isEmpty(), page + " has commands");
     Files.createSymbolicLink(directory.resolve("bin"), ROOT.resolve("bin"));
+    Files.createSymbolicLink(directory.resolve("examples"), ROOT.resolve("examples"));
     Files.createSymbolicLink(directory.resolve("data"), data);
     StringBuilder script = new StringBuilder();
     for (int i = 0; i < steps.size(); i++) {

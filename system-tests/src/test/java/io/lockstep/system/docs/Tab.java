@@ -90,6 +90,8 @@ record Tab(String label, String code) {
         Files.createSymbolicLink(folder.resolve("bin"), ROOT.resolve("bin"));
         yield List.of("bash", "-c", "exec " + code);
       }
+      case "curl" ->
+          List.of("sh", "-c", code.replace("http://127.0.0.1:8400", "$LOCKSTEP_ENDPOINTS"));
       case "Java" -> java(folder, completed(JAVA_MAIN), ROOT + "/clients/cli/target/lib/*");
       case "Spring Boot" -> {
         Files.writeString(folder.resolve("Planner.java"), code);
