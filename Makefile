@@ -10,7 +10,7 @@ help: ## list the targets
 one: ## one test class or method: T=FailoverIT, T=KvTest#method; ARGS go to Maven
 	@.ci/one '$(T)' $(ARGS)
 
-lint: ## the formatter's check, Error Prone, NullAway, ruff, mypy, gofmt, go vet, tsc, ESLint, Prettier, shellcheck and actionlint
+lint: ## the formatter's check, Error Prone, NullAway, ruff, mypy, RuboCop, gofmt, go vet, tsc, ESLint, Prettier, shellcheck and actionlint
 	.ci/lint
 
 format: ## rewrite every Java file with google-java-format
