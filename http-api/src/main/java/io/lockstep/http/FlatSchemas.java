@@ -62,13 +62,19 @@ final class FlatSchemas {
     String id = capitalize(operation.get("operationId").asText());
     name(operation.at("/requestBody" + BODY), id + "Body");
     JsonNode responses = operation.get("responses");
-    // Most generators read each success into the type of the first one.
-    JsonNode queued = resolve(document, responses.path("202")).at(BODY);
-    if (queued.isObject()) {
-      ArrayNode successes = resolve(document, responses.get("200")).withArray(BODY + "/anyOf");
-      successes.add(queued.<JsonNode>deepCopy());
+    if (responses.has("202")) {
+      shareSuccessType((ObjectNode) responses);
     }
     responses.forEach(response -> name(resolve(document, response).at(BODY), id + "Result"));
+  }
+
+  /** Gives 200 and 202 one type, because most generators have one for all successes. */
+  private void shareSuccessType(ObjectNode responses) {
+    JsonNode success = resolve(document, responses.get("200")).at(BODY);
+    JsonNode queued = resolve(document, responses.get("202")).deepCopy();
+    success.withArrayProperty("anyOf").add(queued.at(BODY));
+    queued.withObject("/content/application~1json").set("schema", success);
+    responses.set("202", queued);
   }
 
   /** Moves an object to the components, and leaves a reference. */

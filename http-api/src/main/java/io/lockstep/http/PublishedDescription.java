@@ -41,6 +41,11 @@ final class PublishedDescription {
     schemasOf("parameters", "requestBody", "responses").forEach(PublishedDescription::setType);
     Set<ObjectNode> used = schemasOf("parameters", "requestBody", "responses");
     document.withObject("/components/schemas").removeIf(schema -> !used.contains(schema));
+    Set<String> references = Set.copyOf(document.findValuesAsText("$ref"));
+    document
+        .withObject("/components/responses")
+        .properties()
+        .removeIf(response -> !references.contains("#/components/responses/" + response.getKey()));
   }
 
   /** Lists the codes of an error in its response, so that all errors have one type. */

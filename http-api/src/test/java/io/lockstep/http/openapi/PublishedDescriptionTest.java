@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rules that generators need in each schema. GeneratedClientsIT runs the generators. */
@@ -115,23 +116,17 @@ class PublishedDescriptionTest {
         schemas.get("Grant"), new ObjectMapper().readTree(json.replace('\'', '"')));
   }
 
-  /** Most generators have one result type for an operation. */
   @Test
-  void typeOfTheFirstSuccessHasTheFieldsOfEachOther() {
+  void allSuccessesOfAnOperationHaveOneType() {
     for (Operation operation : published.operations()) {
-      List<JsonNode> bodies =
-          List.of(200, 201, 202).stream()
+      List<JsonNode> types =
+          Stream.of(200, 201, 202)
               .map(status -> published.response(operation, status))
-              .map(response -> published.resolve(response.at("/content/application~1json/schema")))
+              .map(response -> response.at("/content/application~1json/schema"))
               .filter(JsonNode::isObject)
+              .distinct()
               .toList();
-      for (JsonNode body : bodies) {
-        for (Map.Entry<String, JsonNode> field : body.path("properties").properties()) {
-          assertTrue(
-              bodies.getFirst().path("properties").has(field.getKey()),
-              operation + " " + field.getKey());
-        }
-      }
+      assertTrue(types.size() <= 1, operation + " " + types);
     }
   }
 }
