@@ -33,6 +33,10 @@ jobs:
           [ "$GITHUB_REF_NAME" = "v$(property revision)" ] || fail "the tag must be v and the revision of pom.xml"
           if has_placeholders; then fail "set release.url and release.email in pom.xml"; fi
           [ "$(image_repository)" = "ghcr.io/${GITHUB_REPOSITORY,,}" ] || fail "set release.url in pom.xml to the URL of this repository"
+      - name: Check the time zone rules of the bundled Java
+        run: |
+          apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy tzdata
+          packaging/check-zone-rules
       - name: Install setuptools
         run: micromamba create -q -y -p /opt/python --override-channels -c conda-forge python=3.10 'setuptools>=70.1'
       - name: Install Node

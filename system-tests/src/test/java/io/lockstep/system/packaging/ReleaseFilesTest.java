@@ -106,6 +106,12 @@ class ReleaseFilesTest {
   }
 
   @Test
+  void workflowForAReleaseChecksTheZoneRules() {
+    String workflow = Checkout.read(".github/workflows/release.yml");
+    assertTrue(workflow.contains(" packaging/check-zone-rules\n"));
+  }
+
+  @Test
   void commitComesFromGitOrFromItsArchive() throws Exception {
     assumeTrue(Files.exists(TOP.resolve(".git")), "a source archive has replaced the placeholder");
     String script =
