@@ -9,14 +9,14 @@ import (
 )
 
 // standardPEM rewrites a file of certificates or keys for Go's strict parser. The file may be indented,
-// on one line, in UTF-16 or in DER, which gets this label. Damaged blocks are left out.
+// on one line, in UTF-16 or in DER, which gets this label. Headers and damaged blocks are left out.
 func standardPEM(content, label string) (blocks []byte) {
 	// Without its zero bytes, UTF-16 is ASCII. JSON and environment files escape the line ends.
 	text := strings.NewReplacer(`\r`, "", `\n`, "").Replace(strings.ReplaceAll(content, "\x00", ""))
 	if !strings.Contains(text, "-----BEGIN") {
 		return encodePEM([]byte(content), label)
 	}
-	block := regexp.MustCompile(`-----BEGIN (?:TRUSTED |X509 )?([A-Z0-9 ]+)-----([^-]*)-----END`)
+	block := regexp.MustCompile(`-----BEGIN (?:TRUSTED |X509 )?([A-Z0-9 ]+)-----(?:\s*[\w-]+:.*\n)*([^-]*)-----END`)
 	for _, match := range block.FindAllStringSubmatch(text, -1) {
 		if der, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(match[2]), "")); err == nil {
 			blocks = append(blocks, encodePEM(der, match[1])...)

@@ -21,6 +21,7 @@ func TestCertificatesInOtherSpellingsGiveTheSameSettings(t *testing.T) {
 		"no line end": func(text string) string { return strings.ReplaceAll(text, "\n", "") },
 		"escaped":     func(text string) string { return `"` + strings.ReplaceAll(text, "\n", `\r\n`) + `"` },
 		"trusted":     func(text string) string { return strings.ReplaceAll(text, "CERTIFICATE", "TRUSTED CERTIFICATE") },
+		"header":      func(text string) string { return strings.Replace(text, "-----\n", "-----\nComment: of web-1\n\n", 1) },
 		"UTF-16LE":    func(text string) string { return "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00" },
 		"UTF-16BE":    func(text string) string { return "\xfe\xff\x00" + strings.Join(strings.Split(text, ""), "\x00") },
 		"DER": func(text string) string {
