@@ -30,7 +30,7 @@ type command struct {
 
 	// The sessions whose processes belong to the command, whatever their environment. It never shrinks.
 	sessions map[int]bool
-	// The sessions of the orphans that began just before a signal ended the first process.
+	// The sessions of the orphans that began just before SIGKILL ended the first process.
 	// Their processes leave only if their environment shows that the user has removed the id.
 	recentSessions map[int]bool
 	// When a poll first found each present orphan. It changes only while the first process runs.
@@ -52,7 +52,7 @@ func (c *command) poll() state {
 	}
 	hasChildren := reap(0, func(pid int, status syscall.WaitStatus) {
 		if pid == c.first && !c.state.hasExited {
-			c.exited(statusOf(status))
+			c.exited(status)
 		}
 	})
 	if !hasChildren {
@@ -75,27 +75,31 @@ func (c *command) recordOrphans() {
 	}
 }
 
-// exited also counts the status of a script whose program has died of a signal.
-func (c *command) exited(status int) {
-	c.state.hasExited, c.state.status = true, status
-	if status > 128 && status <= 128+int(lastRealTime) && c.all.hasProc {
-		c.keepNewOrphans()
+func (c *command) exited(status syscall.WaitStatus) {
+	c.state.hasExited, c.state.status = true, statusOf(status)
+	if (status.Signaled() || reportsSignal(c.state.status)) && c.all.hasProc {
+		c.keepNewOrphans(status.Signal() == syscall.SIGKILL)
 	}
 }
 
+// reportsSignal recognizes the status of a script whose program has died of a signal. Ordinary failures
+// give the others: 129 is git's wrong usage, 141 comes from "| head", and programs choose higher ones.
+func reportsSignal(status int) bool { return status >= 130 && status <= 143 && status != 141 }
+
 // keepNewOrphans keeps the processes that have lost their parent with the first process.
 // The kernel does not tell when it has passed on an orphan, so those of the last tick count too.
-func (c *command) keepNewOrphans() {
+// A new process counts only after SIGKILL, because a script's trap may have started it as a daemon.
+func (c *command) keepNewOrphans(wasKilled bool) {
 	t := now()
 	isEarlier := func(pid int) bool {
 		since, isKnown := c.orphanedAt[pid]
 		return isKnown && t-since >= tick
 	}
 	for _, pid := range c.all.below(isEarlier) {
-		if t-startOf(pid) < time.Second {
-			c.recentSessions[sessionOf(pid)] = true
-		} else {
+		if t-startOf(pid) >= time.Second {
 			c.sessions[sessionOf(pid)] = true
+		} else if wasKilled {
+			c.recentSessions[sessionOf(pid)] = true
 		}
 	}
 }

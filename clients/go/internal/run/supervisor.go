@@ -71,6 +71,9 @@ type supervisor struct {
 	expired     bool // at the deadline. It sets no killAt, so a renewal gives the command more time.
 	terminating bool // for another reason. It has set killAt.
 
+	gaveUp   bool          // --max-hold or --check asks for the end. It stays set.
+	graceEnd time.Duration // 0 until expired; then the time for SIGKILL without a renewal. gaveUp waits for it.
+
 	interruption syscall.Signal // the last signal that has asked the command to end, or 0
 	// The first reason for the exit status 76, as a message and as a word of the result. Both or neither are set.
 	failure, stopCause string
@@ -188,11 +191,13 @@ func (s *supervisor) meetDeadlines() {
 	}
 	if t >= s.killAt {
 		s.processes.signalAll(syscall.SIGKILL)
+	} else if s.gaveUp && t >= s.graceEnd {
+		s.terminate()
 	}
 }
 
 func (s *supervisor) expire() {
-	s.expired = true
+	s.expired, s.graceEnd = true, s.end-killMargin
 	if s.offered > s.end {
 		s.fail("doubt", "was stopped for too long, so it has ended the command and given up %s")
 	} else {
@@ -252,10 +257,11 @@ func (s *supervisor) handleLeftovers() {
 	note("the command has exited; keeping %s until its processes end: %s", s.call.subject(), formatPids(s.processes.members()))
 }
 
-// giveUp also ends a command that has survived the SIGTERM of an outage.
+// giveUp also ends a command that has survived the SIGTERM of an outage. It leaves the
+// grace of that SIGTERM whole, because a server fails its check while it shuts down.
 func (s *supervisor) giveUp(cause, reason string) {
 	s.fail(cause, "stopped the command and gave up %s, because "+reason)
-	s.terminate()
+	s.gaveUp = true
 }
 
 func (s *supervisor) fail(cause, format string) {

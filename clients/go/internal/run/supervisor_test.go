@@ -149,10 +149,19 @@ func TestMaxHoldEndsTheCommandAfterAGrace(t *testing.T) {
 }
 
 func TestGraceDoesNotOutlastTheGrant(t *testing.T) {
-	s := started(t, "lock --max-hold=17s")
+	s := started(t, "lock --max-hold=14900ms")
 	s.isCutOff = true
 	s.runUntil(time.Minute)
-	s.wantSignals("15s all terminated", "17s all terminated", "19.5s all killed")
+	s.wantSignals("14.9s all terminated", "15s all terminated", "19.5s all killed")
+}
+
+func TestFailedCheckLeavesTheGraceOfAnOutageWhole(t *testing.T) {
+	s := started(t, "elect --check=false")
+	s.isCutOff = true
+	s.runUntil(16 * time.Second)
+	s.handle(message{unhealthyMessage, 3})
+	s.runUntil(time.Minute)
+	s.wantSignals("15s all terminated", "19.5s all killed")
 }
 
 func TestMaxHoldAndCheckEndACommandThatHasSurvivedAnOutage(t *testing.T) {

@@ -59,9 +59,13 @@ sealed interface Event {
 
   /** The first process of the command has exited. */
   record Exited(long command, int status) implements OfCommand {
-    /** Whether a signal has ended that process, or the program whose status it has passed on. */
+    /**
+     * Whether a signal has ended that process, or the program whose status it has passed on. Bash
+     * reports only the status, and ordinary failures give the others: 129 is git's wrong usage, 141
+     * comes from {@code | head}, and programs choose higher ones.
+     */
     boolean followsSignal() {
-      return status > 128 && status <= 128 + 64;
+      return status >= 130 && status <= 143 && status != 141;
     }
   }
 

@@ -28,6 +28,7 @@ final class Supervisor {
   private boolean gaveUp;
   private Event.@Nullable Signal interruption;
   private @Nullable String failure;
+  private long failedAtNanos;
   private String stopCause = "doubt";
 
   /**
@@ -62,7 +63,7 @@ final class Supervisor {
         handle(event);
       }
       checkProcesses(grant, ttl);
-      checkWatchdog(watchdog);
+      checkWatchdog(watchdog, ttl);
       guard.checkGraces(events::add);
     }
     int status = exit == null ? ExitStatus.LOST : exit.status();
@@ -83,9 +84,14 @@ final class Supervisor {
     }
   }
 
-  /** The watchdog also ends a command that has survived the SIGTERM of an outage. */
-  private void checkWatchdog(Watchdog watchdog) {
-    String reason = gaveUp || empty ? null : watchdog.check();
+  /**
+   * The watchdog also ends a command that has survived the SIGTERM of an outage. It leaves the
+   * grace of that SIGTERM whole, because a server fails its check while it shuts down.
+   */
+  private void checkWatchdog(Watchdog watchdog, Duration ttl) {
+    long graceNanos = TimeUnit.MILLISECONDS.toNanos(Guard.termMarginMillis(ttl));
+    boolean isInGrace = failure != null && System.nanoTime() - failedAtNanos < graceNanos;
+    String reason = gaveUp || empty || isInGrace ? null : watchdog.check();
     if (reason == null) {
       return;
     }
@@ -213,6 +219,7 @@ final class Supervisor {
   private void fail(String format) {
     if (failure == null) {
       failure = format.formatted(subject);
+      failedAtNanos = System.nanoTime();
     }
   }
 }

@@ -172,6 +172,42 @@ class ChildrenIT {
     }
   }
 
+  /** Many servers fail their check while they shut down, and abort at a second SIGTERM. */
+  @Test
+  void failedCheckLeavesTheGraceOfAnOutageWhole() throws Exception {
+    String script =
+        """
+        exec lockstep elect "$1" --ttl 24s --check-interval=100ms --check='[ ! -e sick ]' \\
+          -- bash -c 'exec 8< pipe; trap "[ ! -e sick ] || echo aborts; : > sick" TERM
+          echo started; while :; do cat <&8; done'
+        """;
+    try (FaultProxy proxy = FaultProxy.start(List.of(URI.create(endpoint)));
+        Job job = runner.shell(folder, proxy.endpoints().getFirst().toString(), script, name)) {
+      job.awaitOutput("started");
+      proxy.silence();
+      job.assertStatus(76);
+      assertTrue(Files.exists(job.file("sick")));
+      assertFalse(job.output().contains("aborts"), job.output());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"129", "141", "150"})
+  void detachedChildLeavesAfterAnOrdinaryFailure(String status) throws Exception {
+    String script =
+        """
+        exec lockstep lock "$1" -- bash -c 'exec 8< pipe 9> running; flock 9
+          env -u LOCKSTEP_RUN setsid cat <&8 & echo started
+          until [ -e go ]; do sleep 0.05; done; exit "$0"' "$2"
+        """;
+    try (Job job = runner.shell(folder, endpoint, script, name, status).awaitOutput("started")) {
+      awaitScan(job);
+      Files.createFile(job.file("go"));
+      job.assertStatus(Integer.parseInt(status));
+      assertTrue(job.hasProcesses());
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"kill -TERM $LAUNCHER", "kill -KILL $$"})
   void daemonThatWasStartedOnPurposeLeavesAlsoAfterASignal(String signal) throws Exception {
