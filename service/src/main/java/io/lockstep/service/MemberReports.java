@@ -47,7 +47,7 @@ public final class MemberReports {
    */
   private record Received(MemberReport report, long atNanos, boolean connected, long commitIndex) {
     boolean isServing(long nowNanos) {
-      return isWithin(PERIOD_NANOS, nowNanos);
+      return report.strain() == SnapshotStrain.NONE && isWithin(PERIOD_NANOS, nowNanos);
     }
 
     boolean isWithin(long stalenessNanosMax, long nowNanos) {

@@ -78,6 +78,7 @@ class MemoryPressureTest {
     follower.membership = new Membership(List.of(SELF, OTHER));
     follower.leader = OTHER;
     follower.room = room;
+    follower.coordinator.reports().reportClients(() -> new ClientLoad(0, 0, 0));
     follower.confirmedAtNanos = isCurrent ? follower.time.in(0) : RaftStatus.NEVER;
     follower.coordinator.start();
     for (boolean isShort : shortages) {
@@ -269,6 +270,16 @@ class MemoryPressureTest {
     setMembers(states);
     node.time.advance(4_000);
     assertEquals(List.of(), node.transfers);
+  }
+
+  @Test
+  void clientsAreNotAskedToMoveToAVoterThatIsShortOfMemory() {
+    node.membership = THREE;
+    node.coordinator.reports().reportClients(() -> new ClientLoad(3_000, 0, 0));
+    node.coordinator.start();
+    setMembers("fSf");
+    node.time.advance(CoordinatorOptions.DEFAULT.housekeepingMillis());
+    assertEquals("n3", node.coordinator.reports().balance().takeMove());
   }
 
   @Test
