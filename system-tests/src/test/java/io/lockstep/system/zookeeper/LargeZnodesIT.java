@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.clients.cli.CliRun;
+import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
@@ -63,6 +64,10 @@ class LargeZnodesIT {
       TestNodeProcess node =
           configure(cluster.nodes.getFirst()).release(LargeZnodesIT::sixthRelease);
       cluster.startAll();
+      // That release is ready a moment before it has raised its level.
+      Program.until(
+          "the level",
+          () -> Http.get(node.uri("/v1/cluster"), Program.BOUND).json().get("level").asInt() > 1);
       assertThrows(IOException.class, () -> write(node, 0, 10 * NODES));
       node.awaitExit(Program.BOUND);
       assertTrue(node.logText().contains("OutOfMemoryError"), node::logTail);
