@@ -1,6 +1,7 @@
 /*
  * A library for LD_PRELOAD that delays each sync of a file. The file that SYNC_DELAY_FILE names
- * holds the delay in microseconds, and can be replaced while the process runs.
+ * holds the delay in microseconds, and can be replaced while the process runs. While the number
+ * is negative, each sync hangs.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -11,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-static void delay(void) {
+static long setting(void) {
   const char *name = getenv("SYNC_DELAY_FILE");
   FILE *file = name == NULL ? NULL : fopen(name, "re");
   long micros;
@@ -20,6 +21,14 @@ static void delay(void) {
     abort();
   }
   fclose(file);
+  return micros;
+}
+
+static void delay(void) {
+  long micros;
+  while ((micros = setting()) < 0) {
+    usleep(50000);
+  }
   struct timespec left = {micros / 1000000, micros % 1000000 * 1000};
   while (nanosleep(&left, &left) != 0 && errno == EINTR) {
   }

@@ -1,15 +1,15 @@
 package io.lockstep.system.harness;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The findings of a run. It collects all violations, because the first seldom explains a failure.
  */
 public final class Report {
-  private final List<String> lines = new ArrayList<>();
+  private final List<String> lines = new CopyOnWriteArrayList<>();
   private final String title;
-  private boolean held = true;
+  private volatile boolean held = true;
 
   public Report(String title) {
     this.title = title;
@@ -20,7 +20,9 @@ public final class Report {
   }
 
   public void check(boolean allowed, String finding) {
-    held &= allowed;
+    if (!allowed) {
+      held = false;
+    }
     lines.add((allowed ? "    " : "  ! ") + finding);
   }
 

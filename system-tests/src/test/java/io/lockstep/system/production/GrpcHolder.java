@@ -25,8 +25,8 @@ final class GrpcHolder implements Holder {
   private final ByteSequence key;
   private volatile long renewedAt;
 
-  GrpcHolder(TestBed bed, String name) throws Exception {
-    client = bed.application.jetcd(bed.balancer.endpoint);
+  GrpcHolder(Application application, Endpoint endpoint, String name) throws Exception {
+    client = application.jetcd(endpoint);
     key = ByteSequence.from("app/" + name, UTF_8);
     long lease = result(client.getLeaseClient().grant(TTL.toSeconds())).getID();
     renewedAt = System.nanoTime();

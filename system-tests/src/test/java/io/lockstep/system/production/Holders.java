@@ -22,8 +22,12 @@ final class Holders implements AutoCloseable {
   /** Adds holders one after the other, so that the balancer spreads them evenly. */
   void add(Protocol protocol, int count) throws Exception {
     for (int i = 0; i < count; i++) {
-      protocols.put(protocol.hold(bed, name + "-" + protocols.size()), protocol);
+      add(protocol, bed.balancer.endpoint);
     }
+  }
+
+  void add(Protocol protocol, Endpoint at) throws Exception {
+    protocols.put(protocol.hold(bed.application, at, name + "-" + protocols.size()), protocol);
   }
 
   /** Reports what has happened to the holders. Harm that is not allowed is a violation. */

@@ -15,8 +15,8 @@ final class HttpHolder implements Holder {
   private final Lockstep client;
   private final Grant grant;
 
-  HttpHolder(TestBed bed, String name) throws InterruptedException {
-    client = bed.application.lockstep(bed.balancer.endpoint);
+  HttpHolder(Application application, Endpoint endpoint, String name) throws InterruptedException {
+    client = application.lockstep(endpoint);
     grant = client.lock("app/" + name).acquire(TestBed.BOUND);
     grant.onDoubt(() -> harm.add(Harm.IN_DOUBT));
   }

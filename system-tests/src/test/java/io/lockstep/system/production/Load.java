@@ -61,6 +61,20 @@ final class Load implements AutoCloseable {
     return with(Outcome.DONE).count() * 1e9 / (System.nanoTime() - startedAt);
   }
 
+  /** Reports the longest time since {@code beginNanos} in which no request succeeded. */
+  void checkPauses(long beginNanos, Duration max) {
+    long last = beginNanos;
+    long longest = 0;
+    for (long ended : with(Outcome.DONE).mapToLong(Result::endedAt).sorted().toArray()) {
+      if (ended - last > 0) {
+        longest = Math.max(longest, ended - last);
+        last = ended;
+      }
+    }
+    longest = Math.max(longest, System.nanoTime() - last);
+    report.check(longest < max.toNanos(), title + ": longest pause " + longest / 1_000_000 + " ms");
+  }
+
   private Stream<Result> with(Outcome outcome) {
     return results.stream().filter(result -> result.outcome() == outcome);
   }

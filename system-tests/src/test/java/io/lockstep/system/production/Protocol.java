@@ -12,11 +12,11 @@ enum Protocol {
     this.title = title;
   }
 
-  Holder hold(TestBed bed, String name) throws Exception {
+  Holder hold(Application application, Endpoint endpoint, String name) throws Exception {
     return switch (this) {
-      case HTTP -> new HttpHolder(bed, name);
-      case GRPC -> new GrpcHolder(bed, name);
-      case ZOOKEEPER -> new ZooKeeperHolder(bed, name);
+      case HTTP -> new HttpHolder(application, endpoint, name);
+      case GRPC -> new GrpcHolder(application, endpoint, name);
+      case ZOOKEEPER -> new ZooKeeperHolder(application, endpoint, name);
     };
   }
 

@@ -44,6 +44,11 @@ final class TestBed implements AutoCloseable {
 
   /** Starts the cluster in an empty folder. Skips the test if a program is missing. */
   TestBed(Settings settings, Path folder) throws Exception {
+    this(settings, folder, _ -> {});
+  }
+
+  /** Also prepares each node, including those that join later. */
+  TestBed(Settings settings, Path folder, FaultyCluster.Preparation more) throws Exception {
     Tools.require("haproxy", "haproxy");
     this.settings = settings;
     this.folder = folder;
@@ -60,6 +65,7 @@ final class TestBed implements AutoCloseable {
               ? Installation.ofArchive(folder.resolve("lockstep"))
               : new Installation(settings.home());
       cluster.prepareEach(this::prepare);
+      cluster.prepareEach(more);
       cluster.local.startAll();
       balancer = new Balancer(front, cluster.nodes, folder);
       enforcePermissions();

@@ -18,10 +18,10 @@ final class ZooKeeperHolder implements Holder {
   private final ZooKeeper client;
   private final String path;
 
-  ZooKeeperHolder(TestBed bed, String name) throws Exception {
+  ZooKeeperHolder(Application application, Endpoint endpoint, String name) throws Exception {
     client =
-        bed.application.zookeeper(
-            bed.balancer.endpoint,
+        application.zookeeper(
+            endpoint,
             TIMEOUT,
             event -> {
               if (event.getState() == KeeperState.Disconnected) {

@@ -37,6 +37,10 @@ public final class LinkShaper {
     if (hosts.contains(host)) {
       return;
     }
+    if (delay.isZero()) {
+      hosts.add(host);
+      return;
+    }
     // The host's own packets use table 10. After the delay, it forwards them by the main table.
     host.run(
         """
@@ -70,14 +74,26 @@ public final class LinkShaper {
 
   /** Limits each direction between any two of the hosts. Their other traffic has no limit. */
   public void limitEachLink(long bytesPerSecond) {
+    replaceQueues(queuesTo(hosts, bytesPerSecond));
+  }
+
+  /** Limits only the links to and from one host. */
+  public void limitLinksOf(NetworkHost limited, long bytesPerSecond) {
+    for (NetworkHost host : hosts) {
+      replaceQueues(
+          host, queuesTo(host.equals(limited) ? hosts : List.of(limited), bytesPerSecond));
+    }
+  }
+
+  private static String queuesTo(List<NetworkHost> targets, long bytesPerSecond) {
     StringBuilder commands = new StringBuilder("tc qdisc add dev eth0 root handle 1: htb\n");
-    for (int i = 1; i <= hosts.size(); i++) {
+    for (int i = 1; i <= targets.size(); i++) {
       commands.append(queue(i, bytesPerSecond));
       commands.append(
           "tc filter add dev eth0 parent 1: protocol ip u32 match ip dst %s flowid 1:%d\n"
-              .formatted(hosts.get(i - 1).address(), i));
+              .formatted(targets.get(i - 1).address(), i));
     }
-    replaceQueues(commands.toString());
+    return commands.toString();
   }
 
   /** Makes all that a host sends, also to clients, share one limited link. */
@@ -101,8 +117,12 @@ public final class LinkShaper {
   }
 
   private void replaceQueues(String commands) {
+    hosts.forEach(host -> replaceQueues(host, commands));
+  }
+
+  private static void replaceQueues(NetworkHost host, String commands) {
     // Deleting fails if there is no queue, so one is put there first.
     String clear = "tc qdisc replace dev eth0 root handle 2: pfifo; tc qdisc del dev eth0 root\n";
-    hosts.forEach(host -> host.run("set -e\n" + clear + commands));
+    host.run("set -e\n" + clear + commands);
   }
 }
