@@ -58,8 +58,9 @@ final class BottleneckWarnings {
           List.of(
               "The heap of "
                   + member.text()
-                  + " is nearly full while it writes a snapshot. It may fall behind, and large writes"
-                  + " wait if the majority needs it. Give it a larger heap or a faster disk.");
+                  + " is nearly full while it writes a snapshot. It may fall behind, and large"
+                  + " writes wait if the majority needs it. Give it a larger heap or a faster"
+                  + " disk.");
     };
   }
 
