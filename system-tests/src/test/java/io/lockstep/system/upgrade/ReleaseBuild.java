@@ -27,8 +27,8 @@ final class ReleaseBuild {
   static Path build(Path top, String commit, String part) {
     assumeHistory(top, commit);
     Outcome build = run(top, top.resolve(".ci/build-release").toString(), commit, part);
-    assertEquals(0, build.status(), () -> "the build of " + commit + " failed:\n" + build.output());
-    return Path.of(build.output().lines().toList().getLast());
+    assertEquals(0, build.status(), () -> "the build of " + commit + " failed:\n" + build.errors());
+    return Path.of(build.output().strip());
   }
 
   static void assumeHistory(Path top, String commit) {
@@ -42,15 +42,21 @@ final class ReleaseBuild {
         && run(top, "git", "cat-file", "-e", commit + "^{commit}").status() == 0;
   }
 
-  private record Outcome(int status, String output) {}
+  private record Outcome(int status, String output, String errors) {}
 
   private static Outcome run(Path folder, String... command) {
     ProcessBuilder builder = new ProcessBuilder(List.of(command)).directory(folder.toFile());
     try {
-      Process process = builder.redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-      return new Outcome(process.onExit().join().exitValue(), output);
+      Path errors = Files.createTempFile("build-release", ".log");
+      try {
+        Process process = builder.redirectError(errors.toFile()).start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        int status = process.onExit().join().exitValue();
+        return new Outcome(status, output, new String(Files.readAllBytes(errors), UTF_8));
+      } finally {
+        Files.delete(errors);
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
