@@ -7,6 +7,7 @@ import java.time.ZonedDateTime;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
@@ -43,8 +44,9 @@ final class CronJob {
       return Optional.empty();
     }
     String name = resolver.resolveStringValue(annotation.zone());
-    String scheduler =
-        Objects.requireNonNullElse(resolver.resolveStringValue(annotation.scheduler()), "");
+    // Before Spring 6.1, the annotation lacks this attribute.
+    String qualifier = Objects.toString(AnnotationUtils.getValue(annotation, "scheduler"), "");
+    String scheduler = Objects.requireNonNullElse(resolver.resolveStringValue(qualifier), "");
     SingletonSupplier<ZoneId> zone =
         name == null || name.isBlank()
             ? SingletonSupplier.of(() -> zoneOfScheduler.apply(scheduler))

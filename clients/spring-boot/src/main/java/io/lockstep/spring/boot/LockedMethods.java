@@ -2,6 +2,7 @@ package io.lockstep.spring.boot;
 
 import io.lockstep.client.Schedule;
 import java.lang.reflect.Method;
+import java.time.Clock;
 import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;
@@ -93,7 +94,9 @@ final class LockedMethods
    */
   private ZoneId zoneOfScheduler(String qualifier) {
     try {
-      return scheduler(qualifier).getClock().getZone();
+      // A test may replace the scheduler with a mock, which has no clock.
+      Clock clock = scheduler(qualifier).getClock();
+      return clock == null ? zoneAtStart : clock.getZone();
     } catch (BeansException noSuchBean) {
       return zoneAtStart;
     }

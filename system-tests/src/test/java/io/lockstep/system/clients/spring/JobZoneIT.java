@@ -8,6 +8,7 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.spring.boot.LockstepAutoConfiguration;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.TimeZone;
 import java.util.UUID;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTask;
@@ -52,15 +55,7 @@ class JobZoneIT {
       String beans, String scheduler, String zone, LockstepNode node, Lockstep client) {
     TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
     String prefix = UUID.randomUUID() + "/";
-    ApplicationContextRunner runner =
-        new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(LockstepAutoConfiguration.class))
-            .withUserConfiguration(JobReportsIT.Locking.class, JobReportsIT.Scheduling.class)
-            .withPropertyValues(
-                "lockstep.endpoints=" + node.endpoint(),
-                "lockstep.timeout=1m",
-                "lockstep.lock-prefix=" + prefix,
-                "job.scheduler=" + scheduler);
+    ApplicationContextRunner runner = runner(node, prefix, scheduler);
     for (String name : beans.split(" ", -1)) {
       runner =
           switch (name) {
@@ -85,6 +80,44 @@ class JobZoneIT {
           assertEquals(zone, job.get("schedule").text("zone"));
           assertEquals(0, difference.toHours());
         });
+  }
+
+  @Test
+  void jobRunsWithTheJvmsZoneIfTheSchedulerIsAMock(LockstepNode node, Lockstep client) {
+    TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+    String prefix = UUID.randomUUID() + "/";
+    TaskScheduler mock =
+        (TaskScheduler)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {TaskScheduler.class},
+                (proxy, method, arguments) ->
+                    method.getDeclaringClass() == Object.class
+                        ? method.invoke(prefix, arguments)
+                        : null);
+
+    runner(node, prefix, "")
+        .withBean("taskScheduler", TaskScheduler.class, () -> mock)
+        .withBean(Job.class)
+        .run(
+            context -> {
+              context.getBean(Job.class).report();
+
+              Json job = client.http().call(ApiRequest.get("/v1/jobs/" + prefix + "report")).json();
+              assertEquals("Asia/Tokyo", job.get("schedule").text("zone"));
+            });
+  }
+
+  private static ApplicationContextRunner runner(
+      LockstepNode node, String prefix, String scheduler) {
+    return new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(LockstepAutoConfiguration.class))
+        .withUserConfiguration(JobReportsIT.Locking.class, JobReportsIT.Scheduling.class)
+        .withPropertyValues(
+            "lockstep.endpoints=" + node.endpoint(),
+            "lockstep.timeout=1m",
+            "lockstep.lock-prefix=" + prefix,
+            "job.scheduler=" + scheduler);
   }
 
   static final class Tokyo {
