@@ -58,7 +58,7 @@ final class LeaderHealth {
       MemberReports.Known known =
           reports.strainOf(voter) == SnapshotStrain.NONE ? reports.of(voter) : null;
       if (known != null && !known.report().diskShort()) {
-        staleness.put(voter, known.report().stalenessMillis());
+        staleness.put(voter, known.stalenessMillis());
       }
     }
     return staleness.size() <= voters.size() / 2

@@ -262,6 +262,18 @@ class MemoryPressureTest {
     assertEquals(List.of(transfer), node.transfers);
   }
 
+  /** A transfer to a paused voter would stop all writes, also renewals, for an election timeout. */
+  @Test
+  void sickLeaderPassesOverAVoterWhoseReportsHaveJustStopped() {
+    node.membership = THREE;
+    node.coordinator.start();
+    setMembers("fff");
+    node.time.advance(2_000);
+    setMembers("S-f");
+    node.time.advance(1_500);
+    assertEquals(List.of("n3 MEMORY"), node.transfers);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"SSf", "S-f", "Sbf", "ffS", "DDf"})
   void leaderStaysIfAnotherWouldNotEndTheWait(String states) {
