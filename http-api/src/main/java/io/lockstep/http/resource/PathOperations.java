@@ -107,7 +107,8 @@ final class PathOperations {
           "POST",
           ":"
               + verb
-              + " needs a POST, as curl sends with -X POST or -d; a colon in a name is written %3A");
+              + " needs a POST, as curl sends with -X POST or -d;"
+              + " a colon in a name is written %3A");
     }
   }
 
