@@ -33,8 +33,14 @@ public interface FixedLock {
    */
   boolean extend(Duration time);
 
-  /** Sets the result that the release reports to the history and to the list of jobs. */
-  default void setResult(WorkResult result) {}
+  /**
+   * Sets the result that the release reports to the history and to the list of jobs.
+   *
+   * @return false if this implementation reports no results; the client's own locks return true
+   */
+  default boolean trySetResult(WorkResult result) {
+    return false;
+  }
 
   /**
    * Releases the lock, also on an interrupted thread.

@@ -47,7 +47,7 @@ public final class JobLocks {
   public static Consumer<WorkResult> resultReporter() {
     JobRun run =
         RUNS.get().values().stream().max(Comparator.comparingLong(JobRun::number)).orElse(null);
-    return run == null ? result -> {} : run.lock()::setResult;
+    return run == null ? result -> {} : run::setResult;
   }
 
   /** Returns the action that removes the lock again. */

@@ -101,7 +101,7 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
     String name = configuration.getName();
     try {
       return tryAcquire(configuration)
-          .map(JobRun::start)
+          .map(lock -> new JobRun(client, lock))
           .map(run -> new JobLock(configuration, run, JobLocks.register(name, run)));
     } catch (LockstepException e) {
       throw failure("take", prefix + name, e);
@@ -185,7 +185,7 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
       unregister.run();
       Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - start);
       try {
-        if (!run.lock().releaseAfter(rest)) {
+        if (!run.releaseAfter(rest)) {
           LOG.warn(
               "The lock '{}' ended before its job did, so another instance may have run the"
                   + " job at the same time. Check that lockAtMostFor ({}) is long enough.",

@@ -104,8 +104,9 @@ final class HeldFixedLock implements FixedLock {
   }
 
   @Override
-  public void setResult(WorkResult stated) {
+  public boolean trySetResult(WorkResult stated) {
     result = stated;
+    return true;
   }
 
   @Override

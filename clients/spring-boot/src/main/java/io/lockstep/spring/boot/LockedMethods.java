@@ -19,6 +19,7 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -31,9 +32,11 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 import org.springframework.util.StringValueResolver;
 
@@ -102,13 +105,34 @@ final class LockedMethods
     }
   }
 
-  /** Chooses the bean as Spring does. */
+  /** Chooses the scheduler as Spring does. */
   private TaskScheduler scheduler(String qualifier) {
+    Optional<TaskScheduler> configured =
+        schedulers.stream().flatMap(holder -> configuredScheduler(holder).stream()).findFirst();
+    if (configured.isPresent()) {
+      return configured.get();
+    }
     if (!qualifier.isEmpty()) {
       return BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TaskScheduler.class, qualifier);
     }
     TaskScheduler unique = beans.getBeanProvider(TaskScheduler.class).getIfUnique();
     return unique != null ? unique : beans.getBean("taskScheduler", TaskScheduler.class);
+  }
+
+  /**
+   * The scheduler that a {@code SchedulingConfigurer} has set. Only a private field leads to it: a
+   * configurer of our own would turn off the default scheduler of some versions of Spring Boot.
+   */
+  private static Optional<TaskScheduler> configuredScheduler(ScheduledTaskHolder holder) {
+    DirectFieldAccessor fields = new DirectFieldAccessor(holder);
+    if (holder instanceof ScheduledAnnotationBeanPostProcessor
+        && fields.isReadableProperty("registrar")
+        && fields.getPropertyValue("registrar") instanceof ScheduledTaskRegistrar registrar) {
+      // The router, which Spring 6.0 lacks, only chooses among the beans.
+      return Optional.ofNullable(registrar.getScheduler())
+          .filter(scheduler -> !scheduler.getClass().getSimpleName().equals("TaskSchedulerRouter"));
+    }
+    return Optional.empty();
   }
 
   /** It is not if scheduling is off, or if a placeholder has a new random value each time. */

@@ -26,9 +26,11 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
 /** A bean changes the JVM's zone during the start. */
 @ExtendWith(LockstepExtension.class)
@@ -49,7 +51,8 @@ class JobZoneIT {
     "scheduler zone job, '', UTC",
     "job zone, '', Asia/Tokyo",
     "other zone taskScheduler job, '', Asia/Tokyo",
-    "other zone taskScheduler job, other, UTC"
+    "other zone taskScheduler job, other, UTC",
+    "other zone configurer job, '', Asia/Tokyo"
   })
   void scheduleHasTheZoneByWhichSpringStartsTheJob(
       String beans, String scheduler, String zone, LockstepNode node, Lockstep client) {
@@ -61,6 +64,7 @@ class JobZoneIT {
           switch (name) {
             case "job" -> runner.withBean(name, Job.class);
             case "zone" -> runner.withBean(name, Tokyo.class);
+            case "configurer" -> runner.withBean(name, OwnScheduler.class);
             default ->
                 runner.withBean(name, ThreadPoolTaskScheduler.class, ThreadPoolTaskScheduler::new);
           };
@@ -123,6 +127,21 @@ class JobZoneIT {
   static final class Tokyo {
     Tokyo() {
       TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+    }
+  }
+
+  static final class OwnScheduler implements SchedulingConfigurer, AutoCloseable {
+    private final ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+
+    @Override
+    public void configureTasks(ScheduledTaskRegistrar registrar) {
+      scheduler.initialize();
+      registrar.setTaskScheduler(scheduler);
+    }
+
+    @Override
+    public void close() {
+      scheduler.shutdown();
     }
   }
 
