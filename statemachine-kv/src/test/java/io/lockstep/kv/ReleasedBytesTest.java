@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.CommandTraits.Effect;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.QuotaExemption;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.ResultCodec;
@@ -80,11 +83,18 @@ class ReleasedBytesTest {
             command.getClass().getSimpleName(),
             traits.format(),
             traits.level(),
-            traits.effect(),
+            releasedEffectOf(command),
             traits.enforcement(),
             traits.owned() != null,
             traits.budget().getClass().getSimpleName(),
             traits.allowsParts());
+  }
+
+  /** The effect {@code CHANGES} begins at level 9. Below it, it must be an administrator's. */
+  private static Effect releasedEffectOf(Command command) {
+    Effect effect = CommandTraits.of(command).effect();
+    boolean exempt = QuotaExemption.of(command, Level.EIGHTH) == QuotaExemption.SERVICE;
+    return effect == Effect.CHANGES && exempt ? Effect.ADMINISTERS : effect;
   }
 
   /**
