@@ -235,7 +235,7 @@ class ShardsTest {
             "'count':0",
             "'count':10001",
             "'count':4294967297",
-            "'count':'2'",
+            "'count':'two'",
             "'weight':0",
             "'weight':1001",
             "'max':0",
