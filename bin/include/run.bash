@@ -10,8 +10,8 @@
 #
 # The pipes, and their lines:
 #   signals   from the launcher to the JVM: "signal NUMBER NAME"
-#   exit      from the parent to the JVM: "exit N STATUS" of the command. Before that, start.bash
-#             writes "ready N PID PARENT DESCRIPTOR" if it is for a shard.
+#   exit      from the parent to the JVM: "exit N STATUS" of the command, with " signal" if it has died of one.
+#             Before that, start.bash writes "ready N PID PARENT DESCRIPTOR" if it is for a shard.
 #             The JVM writes "cancel N" when the subshell for N has ended, so it reads any status first.
 #   start     from the guard to start.bash: the line that lets the command begin
 #   result    to the launcher: "started" and "done" from the JVM, and then the JVM's exit status.
@@ -54,14 +54,25 @@ start_jvm() { # start_jvm JVM_COMMAND...
   jvm_pid=$!
 }
 
+# Sets `ending` to the status of the command, and adds " signal" if it has died of one. `wait` returns 137 after
+# SIGKILL and after `exit 137`, but prints a message only after the signal. The pipe takes that message.
+# Bash prints none for SIGPIPE and for the signals that this process ignores.
+wait_for_command() { # wait_for_command READER WRITER
+  wait "$command_pid" 2>&"$2"
+  ending=$?
+  ! read -t 0 <&"$1" || ending+=' signal'
+}
+
 # Returns the exit status of the JVM.
 run_once() { # run_once JVM_COMMAND... -- COMMAND...
   start_command 0 "$@"
   start_jvm "$@"
   # Bash would report each child that a signal has ended.
   exec {start_in}<&- {start_out}>&- 2> /dev/null
-  wait "$command_pid"
-  echo "exit 0 $?" >&"$exit_out"
+  open_pipe message_in message_out
+  # shellcheck disable=SC2154 # open_pipe sets these variables.
+  wait_for_command "$message_in" "$message_out"
+  echo "exit 0 $ending" >&"$exit_out"
   wait "$jvm_pid"
 }
 
@@ -71,8 +82,8 @@ run_for_shard() { # run_for_shard N JVM_COMMAND... -- COMMAND...
   start_command "$@"
   # The JVM learns of the parent's death only if no other process keeps the exit pipe open for writing.
   exec {exit_out}>&- {result_out}>&- &> /dev/null
-  wait "$command_pid"
-  echo "exit $1 $?" > "/proc/self/fd/$exit_in"
+  wait_for_command "$start_in" "$start_out" # A command that has begun has emptied this pipe, and a new one needs a fork.
+  echo "exit $1 $ending" > "/proc/self/fd/$exit_in"
 }
 
 # Returns the exit status of the JVM.

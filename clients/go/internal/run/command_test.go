@@ -3,10 +3,11 @@
 package run
 
 import (
+	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -17,34 +18,49 @@ const (
 	child    = ` sh -c 'echo $$ > "$0"; exec sleep 600' "$0"`
 	detached = "env -i setsid" + child + " &"
 	daemon   = "env -u LOCKSTEP_RUN setsid --fork" + child + ";"
-	hidden   = "env -i setsid --fork" + child + ";"
+	// A daemon that hides its environment, as nginx and Redis do.
+	hidden = "env -u LOCKSTEP_RUN setsid --fork env -i" + child + ";"
+	// A daemon whose setsid has not exited yet.
+	slowDaemon = "env -u LOCKSTEP_RUN setsid --fork --wait env -i" + child + " &"
+	// A program whose child gets a session and starts no other program.
+	forks    = ` perl -MPOSIX -e 'if (!fork) { setsid; open F, ">", shift; print F $$; close F } sleep 600' "$0"`
+	becomes  = `: > "$0.ready"; exec`
+	andWaits = ` perl -e 'system @ARGV; sleep 600'`
 )
 
 func TestChildStaysWithTheCommandOnlyIfASignalHasTakenItsParent(t *testing.T) {
+	const unseen = -1 // No poll comes between the start of the child and the end of the first process.
 	killFirst := func(c *command) { c.signalFirst(syscall.SIGKILL) }
+	killGroup := func(c *command) { c.signalGroup(syscall.SIGKILL) }
 	interrupt := func(c *command) { c.signalGroup(syscall.SIGTERM) }
 	notify := func(c *command) { c.signalFirst(syscall.SIGUSR1) }
 	tests := []struct {
 		name, script string
-		age          time.Duration // of the child at the end of the first process
+		delay        time.Duration // between the last poll and the end of the first process
 		end          func(*command)
 		stays        bool
 	}{
-		{"interruption", detached, 0, interrupt, true},
-		{"interruption that the command handles", "trap 'exit 0' TERM;" + detached, 0, interrupt, true},
+		{"interruption", detached, unseen, interrupt, true},
+		{"interruption that the command handles", "trap 'exit 0' TERM;" + detached, unseen, interrupt, true},
 		{"death", detached, 0, killFirst, true},
-		{"death, and an old child without the id", "env -u LOCKSTEP_RUN setsid" + child + " &", time.Hour, killFirst, true},
-		{"status of a signal", "trap 'exit 137' USR1;" + detached, time.Hour, notify, true},
-		{"death of another signal", detached, time.Hour, func(c *command) { c.signalFirst(syscall.SIGPIPE) }, true},
-		{"wrong usage of git", "trap 'exit 129' USR1;" + detached, time.Hour, notify, false},
-		{"broken pipe in a script", "trap 'exit 141' USR1;" + detached, time.Hour, notify, false},
-		{"status of the program's own", "trap 'exit 150' USR1;" + detached, time.Hour, notify, false},
-		{"new hidden daemon and status of a signal", "trap 'exit 137' USR1;" + hidden, 0, notify, false},
-		{"new hidden daemon and death that a trap can precede", hidden, 0, func(c *command) { c.signalFirst(syscall.SIGTERM) }, false},
-		{"success", "trap 'exit 0' USR1;" + detached, 0, notify, false},
+		{"death just before a search of the tree", detached, treeInterval, killFirst, true},
+		{"death and a child without the id", "env -u LOCKSTEP_RUN setsid" + child + " &", 0, killFirst, true},
+		{"death of another signal", detached, 0, func(c *command) { c.signalFirst(syscall.SIGPIPE) }, true},
+		{"death of the group and a grandchild", "(" + detached + " wait) &", 0, killGroup, true},
+		{"death and a new worker", becomes + " env -i" + forks + ";", unseen, killFirst, true},
+		{"success", "trap 'exit 0' USR1;" + detached, time.Hour, notify, false},
+		{"exit 130", "trap 'exit 130' USR1;" + detached, time.Hour, notify, false},
+		{"exit 137", "trap 'exit 137' USR1;" + detached, time.Hour, notify, false},
+		{"exit 143", "trap 'exit 143' USR1;" + detached, time.Hour, notify, false},
 		{"daemon and interruption", hidden, 0, interrupt, false},
-		{"old daemon and death", hidden, time.Hour, killFirst, false},
-		{"new daemon and death", daemon, 0, killFirst, false},
+		{"daemon and death", daemon, unseen, killFirst, false},
+		{"old hidden daemon and death", hidden, time.Hour, killFirst, false},
+		{"new hidden daemon and death", hidden, 0, killFirst, false},
+		{"unseen hidden daemon and death", hidden, unseen, killFirst, false},
+		{"daemon that loses its parent with the death", slowDaemon, time.Hour, killGroup, false},
+		{"worker of a hidden daemon and death", "env -u LOCKSTEP_RUN setsid --fork env -i" + forks + ";", unseen, killFirst, false},
+		{"worker of a daemon of the same program and death",
+			becomes + andWaits + " env -u LOCKSTEP_RUN setsid --fork" + forks + ";", unseen, killFirst, false},
 	}
 	all, err := adoptOrphans()
 	if err != nil {
@@ -52,15 +68,19 @@ func TestChildStaysWithTheCommandOnlyIfASignalHasTakenItsParent(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			// The clock stands still at the start, so each process is new until the test moves it.
 			clock, present := now, now()
 			now = func() time.Duration { return present }
 			defer func() { now = clock }()
 			c, pid := startScript(t, all, test.script)
-			c.poll()
-			present += test.age
+			if test.delay != unseen {
+				c.poll()
+				present += test.delay
+			}
 			test.end(c)
-			await(t, func() bool { return c.poll().hasExited })
+			await(t, func() bool { return isZombie(c.first) })
+			if !c.poll().hasExited {
+				t.Fatal("the poll has missed the exit")
+			}
 			if test.stays {
 				present += time.Hour
 				if c.poll().hasEnded || !slices.Contains(c.members(), pid) {
@@ -72,8 +92,8 @@ func TestChildStaysWithTheCommandOnlyIfASignalHasTakenItsParent(t *testing.T) {
 				present += tick
 				return c.poll().hasEnded
 			})
-			if slices.Contains(c.state.daemons, pid) == test.stays {
-				t.Error("the daemons are", c.state.daemons)
+			if (len(c.state.daemons) == 0) != test.stays || exists(fmt.Sprint("/proc/", pid)) == test.stays {
+				t.Error("the child is", pid, "and the daemons are", c.state.daemons)
 			}
 		})
 	}
@@ -101,10 +121,14 @@ func startScript(t *testing.T, all *descendants, script string) (*command, int) 
 			return false
 		}
 		pid = pidsIn(text)[0]
-		words, _ := os.ReadFile("/proc/" + strings.TrimSpace(string(text)) + "/cmdline")
-		return strings.HasPrefix(string(words), "sleep")
+		return nameOf(pid) != "sh"
 	})
 	return newCommand(all, first, variables["LOCKSTEP_RUN"]), pid
+}
+
+func isZombie(pid int) bool {
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	return bytes.Contains(stat, []byte(") Z "))
 }
 
 func await(t *testing.T, condition func() bool) {

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"sync"
 	"syscall"
-	"time"
 	"unsafe"
 )
 
@@ -104,9 +103,6 @@ func (d *descendants) children() (found []int) {
 
 // adopted returns the orphans, and the children that the first thread has started. It needs /proc, but no new descriptor.
 func (d *descendants) adopted() []int {
-	if !d.hasProc {
-		return nil
-	}
 	list, _ := io.ReadAll(io.NewSectionReader(d.orphans, 0, math.MaxInt32)) // The caller searches again.
 	return pidsIn(list)
 }
@@ -120,13 +116,17 @@ func (d *descendants) searchesForAll() int {
 }
 
 func listedChildren(parent int) (children []int, err error) {
-	folder := fmt.Sprintf("/proc/%d/task/", parent)
-	threads, err := os.ReadDir(folder)
-	for _, thread := range threads {
-		list, _ := os.ReadFile(folder + thread.Name() + "/children") // The thread may have exited.
-		children = append(children, pidsIn(list)...)
+	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", parent))
+	for _, entry := range threads {
+		thread, _ := strconv.Atoi(entry.Name())
+		children = append(children, childrenOfThread(parent, thread)...)
 	}
 	return children, err
+}
+
+func childrenOfThread(parent, thread int) []int {
+	list, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%d/children", parent, thread)) // The thread may have exited.
+	return pidsIn(list)
 }
 
 func pidsIn(list []byte) (pids []int) {
@@ -149,16 +149,25 @@ func signalGroups(pids []int, s syscall.Signal) {
 	}
 }
 
-// startOf returns the time at which a process began, on the clock of now. It returns 0 if /proc does not tell.
-func startOf(pid int) time.Duration {
-	const startField, unit = 19, 10 * time.Millisecond // counted from the field after the name
+// nameOf returns the name of a process, also of a zombie. It returns "" if /proc does not tell.
+func nameOf(pid int) string {
+	name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid))
+	return strings.TrimSuffix(string(name), "\n")
+}
+
+func environmentOf(pid int) ([]byte, error) { return os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid)) }
+
+// isForkWithoutExec reports whether a process still runs the program that it has inherited, and is not exiting.
+func isForkWithoutExec(pid int) bool {
+	const flagsField = 6                  // counted from the field after the name
+	const exiting, forkNoExec = 0x4, 0x40 // the kernel's PF_EXITING and PF_FORKNOEXEC
 	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-	if len(fields) <= startField {
-		return 0
+	if len(fields) <= flagsField {
+		return false
 	}
-	start, _ := strconv.ParseInt(fields[startField], 10, 64)
-	return time.Duration(start) * unit
+	flags, _ := strconv.ParseUint(fields[flagsField], 10, 64)
+	return flags&(exiting|forkNoExec) == forkNoExec
 }
 
 func sessionOf(pid int) int {

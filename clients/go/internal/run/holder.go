@@ -51,7 +51,8 @@ func hold(c *call, guard *link, caller Signals) (err error) {
 	h := &holder{call: c, guard: guard, blocked: caller.Blocked}
 	_, h.children = caller.catch()                             // systemd and pkill send this process copies of the guard's signals.
 	_ = os.WriteFile("/proc/self/comm", []byte(holderName), 0) // Otherwise ps calls it "exe".
-	if h.descendants, err = adoptOrphans(); err != nil {
+	h.descendants, err = adoptOrphans()
+	if err != nil {
 		return err
 	}
 	owner := c.values["--owner"]

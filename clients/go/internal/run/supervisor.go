@@ -39,7 +39,7 @@ const (
 	ended
 )
 
-// processes are those of a command that has started. Tests replace the type command.
+// processes are those of a command that has started. The type command implements them, and tests replace it.
 type processes interface {
 	poll() state
 	members() []int
@@ -103,7 +103,8 @@ func (s *supervisor) start(launch func() (processes, error)) bool {
 
 // supervise returns when no process of the command is left.
 func (s *supervisor) supervise(received <-chan message, isLost <-chan struct{}, children <-chan os.Signal) {
-	for timer := time.NewTimer(0); s.phase != ended; timer.Reset(s.pause()) {
+	timer := time.NewTimer(0)
+	for s.phase != ended {
 		select {
 		case m, isOpen := <-received:
 			if isOpen {
@@ -119,6 +120,7 @@ func (s *supervisor) supervise(received <-chan message, isLost <-chan struct{}, 
 		case <-timer.C:
 		}
 		s.step()
+		timer.Reset(s.pause())
 	}
 }
 
@@ -213,7 +215,10 @@ func (s *supervisor) handle(m message) {
 	case signalMessage:
 		s.passOn(syscall.Signal(m.number))
 	case unhealthyMessage:
-		times := map[bool]string{true: "time", false: "times"}[m.number == 1]
+		times := "times"
+		if m.number == 1 {
+			times = "time"
+		}
 		s.giveUp("check failed", fmt.Sprintf("its --check has failed %d %s in a row", m.number, times))
 	}
 }
@@ -241,7 +246,7 @@ func (s *supervisor) passOn(signal syscall.Signal) {
 		note("cannot suspend while it holds %s: end it with Ctrl-C", s.call.subject())
 	case s.phase != running && isInterruption:
 		s.terminate()
-	case s.phase != running:
+	case s.phase != running: // The process that the signal is for has exited.
 	case isInterruption || signal == syscall.SIGWINCH:
 		s.processes.signalGroup(signal)
 	default:
@@ -264,12 +269,14 @@ func (s *supervisor) giveUp(cause, reason string) {
 	s.gaveUp = true
 }
 
+// fail records only the first reason. The format has one %s, for the subject.
 func (s *supervisor) fail(cause, format string) {
 	if s.failure == "" {
 		s.failure, s.stopCause = fmt.Sprintf(format, s.call.subject()), cause
 	}
 }
 
+// terminate acts only once. SIGKILL follows after termGrace at the latest.
 func (s *supervisor) terminate() {
 	if !s.terminating {
 		s.terminating, s.killAt = true, min(s.killAt, now()+termGrace)

@@ -57,15 +57,15 @@ sealed interface Event {
   /** The worker wants the command to end. */
   record Cancelled(long command) implements OfCommand {}
 
-  /** The first process of the command has exited. */
-  record Exited(long command, int status) implements OfCommand {
-    /**
-     * Whether a signal has ended that process, or the program whose status it has passed on. Bash
-     * reports only the status, and ordinary failures give the others: 129 is git's wrong usage, 141
-     * comes from {@code | head}, and programs choose higher ones.
-     */
-    boolean followsSignal() {
-      return status >= 130 && status <= 143 && status != 141;
+  /**
+   * The first process of the command has exited.
+   *
+   * @param signalled whether its parent has seen it die of a signal. The status does not tell,
+   *     because a command may choose any.
+   */
+  record Exited(long command, int status, boolean signalled) implements OfCommand {
+    Exited(long command, int status) {
+      this(command, status, false);
     }
   }
 

@@ -182,7 +182,7 @@ final class ScriptGuard extends Guard {
 
   @Override
   void drain(Event.Exited exit) {
-    if (exit.followsSignal()) {
+    if (exit.signalled()) {
       send("keep " + exit.command());
     }
     send("drain " + exit.command());

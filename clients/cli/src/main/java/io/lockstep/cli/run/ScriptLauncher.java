@@ -150,7 +150,7 @@ final class ScriptLauncher extends Launcher {
     String[] words = line.split(" ", -1);
     long number = Long.parseLong(words[1]);
     return switch (words[0]) {
-      case "exit" -> new Event.Exited(number, Integer.parseInt(words[2]));
+      case "exit" -> new Event.Exited(number, Integer.parseInt(words[2]), line.endsWith(" signal"));
       case "cancel" -> new Event.Cancelled(number);
       case "ready" ->
           new Event.Ready(

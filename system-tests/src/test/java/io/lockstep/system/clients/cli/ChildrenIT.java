@@ -192,8 +192,8 @@ class ChildrenIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"129", "141", "150"})
-  void detachedChildLeavesAfterAnOrdinaryFailure(String status) throws Exception {
+  @ValueSource(strings = {"1", "130", "137", "143"})
+  void detachedChildLeavesAfterAnyExitStatus(String status) throws Exception {
     String script =
         """
         exec lockstep lock "$1" -- bash -c 'exec 8< pipe 9> running; flock 9
@@ -221,6 +221,23 @@ class ChildrenIT {
       awaitScan(job);
       Files.createFile(job.file("go"));
       job.assertStatus(signal.contains("TERM") ? 143 : 137);
+      assertTrue(job.hasProcesses());
+    }
+  }
+
+  /**
+   * The daemon hides its environment, as nginx does, and the command dies right after its start.
+   */
+  @Test
+  void newDaemonLeavesAfterTheDeathOfTheCommand() throws Exception {
+    String script =
+        """
+        exec lockstep lock "$1" -- bash -c 'exec 8< pipe 9> running; flock 9
+          env -u LOCKSTEP_RUN setsid --fork env -i /bin/sh -c ": > runs; exec /bin/cat" <&8
+          until [ -e runs ]; do sleep 0.01; done; kill -KILL $$'
+        """;
+    try (Job job = runner.shell(folder, endpoint, script, name)) {
+      job.assertStatus(137);
       assertTrue(job.hasProcesses());
     }
   }
