@@ -65,7 +65,7 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
       RunSettings settings,
       Witness witness,
       String zone) {
-    host = new HostInfo("", "", () -> -1, () -> null, zone, ClientPorts.NONE);
+    host = new HostInfo("", "", () -> -1, () -> null, zone, ClientPorts.NONE, null);
     long seed = settings.seed();
     this.bug = bug;
     rules = SystemBug.rules(bug);

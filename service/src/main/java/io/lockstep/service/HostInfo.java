@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param diskFreeBytes the free space on the disk of the data directory; negative if unknown
  * @param tls the certificate in use; null without TLS
  * @param zone the zone of the machine; empty if it has none
+ * @param files null if the limit on open files suffices
  */
 public record HostInfo(
     String version,
@@ -21,8 +22,9 @@ public record HostInfo(
     LongSupplier diskFreeBytes,
     Supplier<@Nullable TlsIdentity> tls,
     String zone,
-    ClientPorts ports) {
+    ClientPorts ports,
+    @Nullable FileShortage files) {
   /** An instance with no version, unknown disk space, no TLS and no zone. */
   public static final HostInfo NONE =
-      new HostInfo("", "", () -> -1, () -> null, "", ClientPorts.NONE);
+      new HostInfo("", "", () -> -1, () -> null, "", ClientPorts.NONE, null);
 }

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param commit the commit of its program; empty if it is unknown or not reported
  * @param predecessorMembers the members of a replaced cluster that try to connect to it
  * @param clients null while it starts or stops, and if its version does not report this
+ * @param files null if its limit on open files suffices, and if its version does not report this
  */
 public record MemberReport(
     int levelMax,
@@ -55,7 +56,8 @@ public record MemberReport(
     Bottlenecks bottlenecks,
     ClientPorts ports,
     @Nullable ClientLoad clients,
-    SnapshotStrain strain) {
+    SnapshotStrain strain,
+    @Nullable FileShortage files) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -145,7 +147,8 @@ public record MemberReport(
         Bottlenecks.of(parts, status.membership().members()),
         host.ports(),
         clients,
-        SnapshotStrain.of(parts));
+        SnapshotStrain.of(parts),
+        host.files());
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -188,7 +191,11 @@ public record MemberReport(
     if (clients != null) {
       clients.write(out);
     }
-    return out.u8(strain.code).toBytes();
+    out.u8(strain.code).bool(files != null);
+    if (files != null) {
+      files.write(out);
+    }
+    return out.toBytes();
   }
 
   static MemberReport decode(Bytes bytes) {
@@ -211,7 +218,8 @@ public record MemberReport(
         in.remaining() > 0 ? Bottlenecks.read(in) : Bottlenecks.NONE,
         in.remaining() > 0 ? ClientPorts.read(in) : ClientPorts.NONE,
         in.remaining() > 0 && in.bool() ? ClientLoad.read(in) : null,
-        in.remaining() > 0 ? SnapshotStrain.ofCode(in.u8()) : SnapshotStrain.NONE);
+        in.remaining() > 0 ? SnapshotStrain.ofCode(in.u8()) : SnapshotStrain.NONE,
+        in.remaining() > 0 && in.bool() ? FileShortage.read(in) : null);
   }
 
   private static List<PredecessorMember> predecessorMembers(ByteReader in) {

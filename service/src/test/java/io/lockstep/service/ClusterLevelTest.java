@@ -139,6 +139,7 @@ class ClusterLevelTest {
         Bottlenecks.NONE,
         ClientPorts.NONE,
         null,
-        SnapshotStrain.NONE);
+        SnapshotStrain.NONE,
+        null);
   }
 }

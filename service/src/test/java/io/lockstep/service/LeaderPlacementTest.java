@@ -57,7 +57,8 @@ class LeaderPlacementTest {
             Bottlenecks.NONE,
             ClientPorts.NONE,
             null,
-            strain),
+            strain,
+            null),
         age,
         0);
   }

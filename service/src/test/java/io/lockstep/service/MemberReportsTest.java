@@ -27,6 +27,11 @@ class MemberReportsTest {
       "020900000000000000070000000000000000310201141305302e322e30000000004000"
           + "000000000000000000002c00000000713fb300010c434e3d70726f642043412031";
 
+  /** {@link #busy}, as the release of level 8 encodes it. */
+  private static final String BUSY_AT_LEVEL_EIGHT =
+      "0801141305302e382e30000000004000000000000000000000002cffffffffffffffff"
+          + "000000000000000000000000001000000000000001ac02020102";
+
   /** The bytes of a message before those of its report: a head, and the length of the report. */
   private static final int HEAD_BYTES = 19;
 
@@ -69,7 +74,8 @@ class MemberReportsTest {
         Bottlenecks.NONE,
         ClientPorts.NONE,
         null,
-        SnapshotStrain.NONE);
+        SnapshotStrain.NONE,
+        null);
   }
 
   private void arrive(MemberReport report) {
@@ -93,6 +99,40 @@ class MemberReportsTest {
   void reportBeginsWithTheBytesOfTheRelease() {
     String written = HexFormat.of().formatHex(report(44, CERTIFICATE).encode().toArray());
     assertTrue(written.startsWith(RELEASED.substring(2 * HEAD_BYTES)), written);
+  }
+
+  private static MemberReport busy(@Nullable FileShortage files) {
+    return new MemberReport(
+        8,
+        1,
+        20,
+        19,
+        "0.8.0",
+        1 << 30,
+        false,
+        44,
+        -1,
+        List.of(),
+        null,
+        "",
+        "",
+        List.of(),
+        Bottlenecks.NONE,
+        ClientPorts.NONE,
+        new ClientLoad(300, 2, 1),
+        SnapshotStrain.LOADING,
+        files);
+  }
+
+  @Test
+  void shortageOfFilesFollowsTheFieldsOfLevelEight() {
+    Bytes released = Bytes.wrap(HexFormat.of().parseHex(BUSY_AT_LEVEL_EIGHT));
+    assertEquals(busy(null), MemberReport.decode(released));
+
+    MemberReport report = busy(new FileShortage(4_096, 20_972, 3_124, 20_000));
+    String written = HexFormat.of().formatHex(report.encode().toArray());
+    assertTrue(written.startsWith(BUSY_AT_LEVEL_EIGHT), written);
+    assertEquals(report, MemberReport.decode(report.encode()));
   }
 
   @Test

@@ -4,18 +4,21 @@ import io.lockstep.raft.FullLink;
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.Bottlenecks;
 import io.lockstep.service.ClientLoad;
+import io.lockstep.service.FileShortage;
 import io.lockstep.service.SnapshotStrain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Names the slow disk, the full links, the snapshot and the waiting handshakes of a member. */
+/** Names what holds a member back: its disk, links, snapshot, handshakes or open files. */
 final class BottleneckWarnings {
   private static final long SLOW_FORCE_MILLIS = 500;
 
   /** An older report may be from a member that has stopped. */
   private static final long REPORT_MILLIS_MAX = 5_000;
+
+  private static final long CONNECTIONS_PERCENT = 90;
 
   private BottleneckWarnings() {}
 
@@ -73,5 +76,20 @@ final class BottleneckWarnings {
             + " clients wait for a TLS handshake with "
             + member.text()
             + ". If this lasts, find the clients that do not keep their connections open.");
+  }
+
+  /** Many machines have a low limit, and it does no harm until the clients come near it. */
+  static List<String> ofFiles(
+      NodeId member,
+      @Nullable FileShortage files,
+      @Nullable ClientLoad load,
+      long reportAgeMillis) {
+    if (files == null
+        || load == null
+        || load.connections() * 100 < files.connectionsMax() * CONNECTIONS_PERCENT
+        || reportAgeMillis > REPORT_MILLIS_MAX) {
+      return List.of();
+    }
+    return List.of(files.describe(member) + ". It has " + load.connections() + " connections now.");
   }
 }

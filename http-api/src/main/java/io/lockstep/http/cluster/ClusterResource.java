@@ -150,14 +150,15 @@ public final class ClusterResource {
     for (NodeId member : status.membership().members()) {
       MemberReports.Known known = coordinator.reports().of(member);
       if (known != null) {
-        reports.put(member, known.report());
-        zones.put(member, known.report().zone());
+        MemberReport report = known.report();
+        long age = known.ageMillis();
+        reports.put(member, report);
+        zones.put(member, report.zone());
+        bottlenecks.addAll(BottleneckWarnings.of(member, report.bottlenecks(), age));
+        bottlenecks.addAll(BottleneckWarnings.ofSnapshot(member, report.strain(), age));
+        bottlenecks.addAll(BottleneckWarnings.ofClients(member, report.clients(), age));
         bottlenecks.addAll(
-            BottleneckWarnings.of(member, known.report().bottlenecks(), known.ageMillis()));
-        bottlenecks.addAll(
-            BottleneckWarnings.ofSnapshot(member, known.report().strain(), known.ageMillis()));
-        bottlenecks.addAll(
-            BottleneckWarnings.ofClients(member, known.report().clients(), known.ageMillis()));
+            BottleneckWarnings.ofFiles(member, report.files(), report.clients(), age));
       }
     }
     Instant now = Instant.ofEpochMilli(coordinator.wallMillis());

@@ -2,6 +2,7 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.service.ClientLoad;
+import io.lockstep.service.FileShortage;
 import io.lockstep.service.MemberReport;
 import io.lockstep.service.MemberReports;
 import java.time.Instant;
@@ -45,6 +46,16 @@ final class ReportFields {
       json.field("connections", clients.connections())
           .field("watches", clients.watches())
           .field("handshakes_waiting", clients.handshakesWaiting());
+    }
+    FileShortage files = report.files();
+    if (files != null) {
+      json.name("open_files")
+          .begin()
+          .field("limit", files.limit())
+          .field("limit_needed", files.limitNeeded())
+          .field("connections_max", files.connectionsMax())
+          .field("connections_wanted", files.connectionsWanted())
+          .end();
     }
     if (report.certificateExpiresSeconds() >= 0) {
       Instant expires = Instant.ofEpochSecond(report.certificateExpiresSeconds());

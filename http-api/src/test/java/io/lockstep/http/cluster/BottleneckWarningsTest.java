@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.FullLink;
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.Bottlenecks;
+import io.lockstep.service.ClientLoad;
+import io.lockstep.service.FileShortage;
 import io.lockstep.service.SnapshotStrain;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,19 @@ class BottleneckWarningsTest {
     String warning = BottleneckWarnings.ofSnapshot(N1, strain, 0).getFirst();
     assertTrue(warning.startsWith("The heap of n1 is nearly full while it writes a snapshot"));
     assertEquals(List.of(), BottleneckWarnings.ofSnapshot(N1, strain, 6_000));
+  }
+
+  @Test
+  void lowLimitOnOpenFilesIsNamedOnlyWhileTheClientsAreNearIt() {
+    FileShortage files = new FileShortage(2_000, 20_972, 1_000, 20_000);
+    ClientLoad near = new ClientLoad(900, 0, 0);
+    String warning = BottleneckWarnings.ofFiles(N1, files, near, 0).getFirst();
+    assertTrue(warning.startsWith("n1 takes at most 1000 of the 20000 connections"), warning);
+    assertTrue(warning.contains("is 2000. Raise that limit to 20972"), warning);
+    assertEquals(List.of(), BottleneckWarnings.ofFiles(N1, files, new ClientLoad(899, 0, 0), 0));
+    assertEquals(List.of(), BottleneckWarnings.ofFiles(N1, files, near, 6_000));
+    assertEquals(List.of(), BottleneckWarnings.ofFiles(N1, files, null, 0));
+    assertEquals(List.of(), BottleneckWarnings.ofFiles(N1, null, near, 0));
   }
 
   @Test

@@ -59,7 +59,8 @@ class CertificateWarningsTest {
         Bottlenecks.NONE,
         ClientPorts.NONE,
         null,
-        SnapshotStrain.NONE);
+        SnapshotStrain.NONE,
+        null);
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

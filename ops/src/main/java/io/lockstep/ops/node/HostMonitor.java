@@ -1,9 +1,11 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.ops.config.OpenFileLimit;
 import io.lockstep.ops.metrics.NodeMetrics;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.service.ClientPorts;
+import io.lockstep.service.FileShortage;
 import io.lockstep.service.HostInfo;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -56,7 +58,9 @@ final class HostMonitor {
   }
 
   /** Returns the host information that this node reports to the other members. */
-  HostInfo facts(Supplier<@Nullable TlsIdentity> tls, ClientPorts ports) {
-    return new HostInfo(Build.version(), Build.commit(), this::diskFreeBytes, tls, zone, ports);
+  HostInfo facts(Supplier<@Nullable TlsIdentity> tls, ClientPorts ports, int connections) {
+    FileShortage files = OpenFileLimit.ofProcess().shortage(connections);
+    return new HostInfo(
+        Build.version(), Build.commit(), this::diskFreeBytes, tls, zone, ports, files);
   }
 }

@@ -202,7 +202,8 @@ final class NodeAssembly {
             keys.ring()::toPublish,
             host.facts(
                 certificates == null ? () -> null : certificates.node()::current,
-                config.clients().ports(certificates != null)),
+                config.clients().ports(certificates != null),
+                config.clients().connectionsMax()),
             new IdRules()),
         CoordinatorOptions.DEFAULT.withOutstandingAtMost(QUEUE_BYTES));
   }

@@ -3,12 +3,14 @@ package io.lockstep.ops.node;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
+import io.lockstep.ops.config.OpenFileLimit;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.NodeStop.Step;
 import io.lockstep.ops.testkit.TestControl;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.peer.RejectionReason;
+import io.lockstep.service.FileShortage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,6 +129,10 @@ public final class NodeProcess {
     String system = System.getProperty("os.name");
     if (!"Linux".equals(system)) {
       LOG.warn("use a node on {} only for development and tests: production needs Linux", system);
+    }
+    FileShortage files = OpenFileLimit.ofProcess().shortage(config.clients().connectionsMax());
+    if (files != null) {
+      LOG.warn("{}", files.describe(config.id()));
     }
     BackgroundPriority.lowerCompiler();
     RunningNode parts = NodeAssembly.assemble(config, service);

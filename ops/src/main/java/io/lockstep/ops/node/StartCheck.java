@@ -5,12 +5,14 @@ import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.JoinToken;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Join;
+import io.lockstep.ops.config.OpenFileLimit;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TlsFolders;
 import io.lockstep.ops.config.TokenIssuer;
 import io.lockstep.ops.config.ZooKeeperPort;
 import io.lockstep.raft.storage.DataDirectoryStatus;
 import io.lockstep.raft.storage.Disk;
+import io.lockstep.service.FileShortage;
 import io.lockstep.settings.Secrets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,6 +53,7 @@ public final class StartCheck {
     check.step("certificates", check::certificates);
     check.step("data", check::data);
     check.step("disk", check::disk);
+    check.openFiles();
     check.step("client port", () -> check.port(config.client().host(), config.client().port()));
     check.step("peer port", () -> check.port(config.peer().host(), config.peer().port()));
     config
@@ -74,7 +77,17 @@ public final class StartCheck {
       outcome = "FAILED  " + failure.getMessage();
       result = result == ExitCode.OK ? failure.exitCode() : result;
     }
+    print(name, outcome);
+  }
+
+  private void print(String name, String outcome) {
     out.accept(Secrets.hide("%-13s %s".formatted(name, outcome).strip()));
+  }
+
+  /** A node starts with a low limit too. */
+  private void openFiles() {
+    FileShortage files = OpenFileLimit.ofProcess().shortage(config.clients().connectionsMax());
+    print("open files", files == null ? "ok" : "WARNING " + files.describe(config.id()));
   }
 
   private String options() throws StartupException {

@@ -12,7 +12,9 @@ import io.lockstep.client.LockstepException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** Shows the cluster as one node sees it. */
@@ -118,6 +120,7 @@ public final class StatusCommand extends AdminCommand {
     output().line("History  from revision " + cluster.number("oldest_revision") + reach(cluster));
     BackupStatus.lines(cluster).forEach(output()::line);
     printClients(cluster);
+    printFileLimits(cluster);
   }
 
   private void printClients(Json cluster) {
@@ -131,6 +134,26 @@ public final class StatusCommand extends AdminCommand {
     if (!counts.isEmpty()) {
       output().line("Clients  " + String.join(", ", counts));
     }
+  }
+
+  /** Prints one line for all members with the same limit. A node warns when clients near it. */
+  private void printFileLimits(Json cluster) {
+    Map<String, List<String>> members = new LinkedHashMap<>();
+    for (Json member : cluster.list("members")) {
+      if (member.flag("connected") && member.has("open_files")) {
+        Json files = member.get("open_files");
+        String note =
+            "a limit of %s open files allows %s of %s connections; raise it to %s for all"
+                .formatted(
+                    files.number("limit"),
+                    files.number("connections_max"),
+                    files.number("connections_wanted"),
+                    files.number("limit_needed"));
+        members.computeIfAbsent(note, key -> new ArrayList<>()).add(member.text("id"));
+      }
+    }
+    members.forEach(
+        (note, ids) -> output().line("Note     on " + String.join(", ", ids) + ", " + note));
   }
 
   private void printPlainPorts(Json cluster) {
