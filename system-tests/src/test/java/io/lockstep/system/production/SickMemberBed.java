@@ -82,12 +82,16 @@ final class SickMemberBed implements AutoCloseable {
     return values;
   }
 
-  /** Prepares the heaps and the state, and returns the member in this role. */
+  /**
+   * Prepares the heaps and the state, and returns the member in this role. Starts each member that
+   * has died in an earlier cell.
+   */
   TestNodeProcess arrange(Role role, Sickness sickness) throws Exception {
     TestNodeProcess sick = role == Role.OBSERVER ? observer : voter;
-    for (TestNodeProcess node : List.of(voter, observer)) {
-      useHeap(node, node == sick ? sickness.heapMebibytes() : Sickness.DEFAULT_HEAP_MIB);
+    for (TestNodeProcess node : bed.cluster.asked()) {
+      runWithHeap(node, node == sick ? sickness.heapMebibytes() : Sickness.DEFAULT_HEAP_MIB);
     }
+    bed.cluster.awaitReady();
     fill(sickness.quotaBytes());
     return sick;
   }
@@ -98,10 +102,12 @@ final class SickMemberBed implements AutoCloseable {
     }
   }
 
-  private void useHeap(TestNodeProcess node, int mebibytes) throws Exception {
-    if (heaps.getOrDefault(node.id, Sickness.DEFAULT_HEAP_MIB) != mebibytes) {
-      heaps.put(node.id, mebibytes);
+  private void runWithHeap(TestNodeProcess node, int mebibytes) throws Exception {
+    if (node.alive() && heaps.getOrDefault(node.id, Sickness.DEFAULT_HEAP_MIB) != mebibytes) {
       node.kill9();
+    }
+    if (!node.alive()) {
+      heaps.put(node.id, mebibytes);
       setHeap(node, mebibytes);
       node.start().awaitReady(TestBed.BOUND);
     }

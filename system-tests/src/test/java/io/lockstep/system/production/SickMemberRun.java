@@ -59,6 +59,11 @@ final class SickMemberRun {
       failed.printStackTrace();
       report.check(false, failed.toString());
     }
+    for (TestNodeProcess node : bed.cluster.asked()) {
+      if (!node.alive()) {
+        report.check(false, node.id + " has died:\n" + node.logTail());
+      }
+    }
     report.note(Duration.ofNanos(System.nanoTime() - begin).toSeconds() + " s in all");
     if (!report.held()) {
       report.note("logs: " + bed.keepLogs(name));
