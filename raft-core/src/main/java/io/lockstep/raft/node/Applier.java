@@ -218,13 +218,13 @@ final class Applier<R> {
   }
 
   private void applyWaiting() throws IOException {
-    if (arrivals.peek() instanceof Batch<R> && taker.delaysEntries()) {
-      tryAgainLater();
-      return;
-    }
     long begin = clock.nanoTime();
     int entries = 0;
     while (entries < entriesMax && arrivals.peek() instanceof Batch<R> batch) {
+      if (taker.delaysEntries()) {
+        tryAgainLater();
+        break;
+      }
       arrivals.remove();
       queued.decrementAndGet();
       apply(batch);

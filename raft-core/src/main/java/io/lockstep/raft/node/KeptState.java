@@ -25,6 +25,10 @@ final class KeptState {
     return state.get() != null || writing;
   }
 
+  boolean isKeptAfterAbandon() {
+    return state.get() == null && writing;
+  }
+
   /** Lets go of the state. A write in progress ends at its next chunk. */
   void abandon() {
     state.set(null);
@@ -42,8 +46,8 @@ final class KeptState {
                 sink.put(chunk);
               });
     } finally {
-      state.set(null);
       writing = false;
+      state.set(null);
     }
   }
 

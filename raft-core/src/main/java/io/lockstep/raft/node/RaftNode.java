@@ -387,7 +387,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
       if (received == null) {
         return;
       }
-      if (takesNoEntries() && MessageQueue.weightBytes(received.message()) > 0) {
+      if (MessageQueue.weightBytes(received.message()) > 0 && takesNoEntries()) {
         messages.drop();
       } else {
         step(started, received);
@@ -398,7 +398,9 @@ public final class RaftNode<R> implements RaftHandle<R> {
 
   /** A follower cannot compact what it has not applied, so those entries would fill its disk. */
   private boolean takesNoEntries() {
-    return log.isBehind() || (applyLag.isLong() && log.hasAllSegments());
+    return log.isBehind()
+        || taker.lacksRoomForEntries()
+        || (applyLag.isLong() && log.hasAllSegments());
   }
 
   /**

@@ -43,8 +43,9 @@ import org.jspecify.annotations.Nullable;
  * The values that later entries replace stay in memory until the snapshot is written. The node
  * reports that it is {@linkplain #isShortOfMemory short of memory}. If entries go on filling the
  * heap, it abandons the snapshot and tries again. A follower finishes that second attempt: its
- * entries {@linkplain #delaysEntries wait}, because the others need not hold back writes for it. On
- * a leader entries never wait, because renewals are among them.
+ * entries {@linkplain #delaysEntries wait}, because the others need not hold back writes for it.
+ * They wait long before the heap is nearly full again, because waiting entries fill the log's cache
+ * and the applier's queue. On a leader entries never wait, because renewals are among them.
  *
  * <h2>Why a snapshot waits for the hard state</h2>
  *
@@ -78,7 +79,7 @@ final class SnapshotTaker {
   /** While the disk is full, the retry delay doubles at most this many times. */
   private static final int DOUBLINGS_MAX = 5;
 
-  /** Entries may add this part of the heap to a heap that is nearly full. */
+  /** Entries may add this part of the heap if it is nearly full, or in a second attempt. */
   private static final long OVERFLOW_DIVISOR = 32;
 
   private final NodeId self;
@@ -222,7 +223,18 @@ final class SnapshotTaker {
 
   /** Whether further entries must wait until the kept state is gone. Called on the apply loop. */
   boolean delaysEntries() {
-    return !leads && overflowsHeap();
+    return !leads && (asksForRoom ? isOverflow(entryBytes) && keepsState() : overflowsHeap());
+  }
+
+  /**
+   * Whether further entries must stay out of the heap until the disk has done its work. An entry
+   * that waits for the disk counts twice, because the state also has a copy. Callable from any
+   * thread.
+   */
+  boolean lacksRoomForEntries() {
+    KeptState state = kept;
+    return (state != null && state.isKeptAfterAbandon())
+        || (isOverflow(2 * log.bytesPending()) && fillsHeap());
   }
 
   /** As {@link RaftHandle#isShortOfMemory}. */
@@ -230,13 +242,21 @@ final class SnapshotTaker {
     return asksForRoom || fillsHeap();
   }
 
-  private boolean fillsHeap() {
+  private boolean keepsState() {
     KeptState state = kept;
-    return state != null && state.isKept() && heap.isNearlyFull().getAsBoolean();
+    return state != null && state.isKept();
+  }
+
+  private boolean fillsHeap() {
+    return keepsState() && heap.isNearlyFull().getAsBoolean();
   }
 
   private boolean overflowsHeap() {
-    return entryBytes - entryBytesWithRoom > heap.bytesMax() / OVERFLOW_DIVISOR && fillsHeap();
+    return isOverflow(entryBytes - entryBytesWithRoom) && fillsHeap();
+  }
+
+  private boolean isOverflow(long bytes) {
+    return bytes > heap.bytesMax() / OVERFLOW_DIVISOR;
   }
 
   private void abandonIfHeapOverflows() {

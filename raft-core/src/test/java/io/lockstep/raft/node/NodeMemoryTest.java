@@ -16,9 +16,12 @@ import io.lockstep.raft.RaftStatus.RoleName;
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.NoSpaceException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader or follower whose heap is nearly full while it writes a snapshot. */
 class NodeMemoryTest {
@@ -41,9 +44,12 @@ class NodeMemoryTest {
   }
 
   private void commit(long index, int bytes) {
-    List<Entry> entry =
-        List.of(new Entry(index, 1, 0, EntryKind.COMMAND, Bytes.wrap(new byte[bytes])));
+    List<Entry> entry = entry(index, bytes);
     node.effectsNow(new Effect.AppendLog(1, entry), new Effect.Apply(entry));
+  }
+
+  private static List<Entry> entry(long index, int bytes) {
+    return List.of(new Entry(index, 1, 0, EntryKind.COMMAND, Bytes.wrap(new byte[bytes])));
   }
 
   private void overflow(long index) {
@@ -124,6 +130,61 @@ class NodeMemoryTest {
     node.time.passMillis(50);
     assertEquals(List.of("save 4", "apply 6"), savedAndApplied(6));
     assertEquals(1, node.node.stats().snapshots().failed());
+  }
+
+  /** The entries that wait need memory too, so a nearly full heap would be too late. */
+  @Test
+  void followerFallsBehindInItsSecondAttemptWhileTheHeapHasRoom() {
+    node.core.role = RoleName.FOLLOWER;
+    overflow(4);
+    node.shortOfMemory = false;
+    awaitNextAttempt();
+    apply(5, NodeFixture.HEAP_BYTES / 64);
+    apply(6, NodeFixture.HEAP_BYTES / 32);
+    commit(7, 100);
+    assertTrue(acceptsEntries(), "the majority may need this follower");
+    node.time.passMillis(50);
+    assertEquals(List.of("save 4", "apply 7"), savedAndApplied(7));
+  }
+
+  @Test
+  void followerStopsAmidTheQueuedEntriesWhenItsHeapOverflows() {
+    node.core.role = RoleName.FOLLOWER;
+    node.snapshots.afterChunk =
+        () -> {
+          node.effectsNow(
+              new Effect.Apply(entry(4, NodeFixture.HEAP_BYTES / 16)),
+              new Effect.Apply(entry(5, NodeFixture.HEAP_BYTES / 16)));
+          node.trace.add("chunk written");
+        };
+    node.time.passMillis(50);
+    assertEquals(
+        List.of("apply 4", "chunk written", "apply 5"),
+        node.trace.stream().filter(step -> step.matches("apply [45]|chunk written")).toList());
+  }
+
+  @Test
+  void followerRefusesEntriesWhileAHungWriteKeepsTheAbandonedState() {
+    node.core.role = RoleName.FOLLOWER;
+    List<Boolean> accepted = new ArrayList<>();
+    node.snapshots.afterChunk =
+        () -> {
+          accepted.add(acceptsEntries());
+          apply(4, NodeFixture.HEAP_BYTES / 16);
+          accepted.add(acceptsEntries());
+        };
+    node.time.passMillis(50);
+    accepted.add(acceptsEntries());
+    assertEquals(List.of(true, false, true), accepted);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void followerWithANearlyFullHeapKeepsFewEntriesThatWaitForTheDisk(boolean isNearlyFull) {
+    node.core.role = RoleName.FOLLOWER;
+    node.shortOfMemory = isNearlyFull;
+    node.effectsNow(new Effect.AppendLog(1, entry(4, NodeFixture.HEAP_BYTES / 64)));
+    assertEquals(!isNearlyFull, acceptsEntries());
   }
 
   private List<String> savedAndApplied(long index) {
