@@ -32,8 +32,11 @@ final class Housekeeping {
    */
   private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** How long a silent member of a new cluster delays the readiness of the others. */
+  /** How long a slow member of a new cluster delays the readiness of the others. */
   private static final long READINESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** How long a silent member does: the time of two reports. */
+  private static final long SILENCE_MILLIS = 2_000;
 
   private static final long SUBMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -113,9 +116,19 @@ final class Housekeeping {
     if (status.leader() == null) {
       leaderKnownSinceNanos = now;
     } else if (isSettingUp()) {
+      long waitedNanos = now - leaderKnownSinceNanos;
       awaitsSetup =
-          now - leaderKnownSinceNanos < READINESS_NANOS && !memberReports.hasEarlierProgram();
+          waitedNanos < READINESS_NANOS
+              && !memberReports.hasEarlierProgram()
+              && (TimeUnit.NANOSECONDS.toMillis(waitedNanos) < SILENCE_MILLIS
+                  || status.membership().members().stream().allMatch(this::isInContact));
     }
+  }
+
+  private boolean isInContact(NodeId member) {
+    MemberReports.Known known = memberReports.of(member);
+    return (known != null && known.ageMillis() < SILENCE_MILLIS)
+        || parts.transport().isStarting(member);
   }
 
   private void run() {

@@ -97,14 +97,45 @@ class ClusterLevelTest {
   }
 
   @Test
-  void silentMemberDelaysReadinessForTenSecondsAfterTheElection() {
+  void memberThatNeverReportsDelaysReadinessForTwoSecondsAfterTheElection() {
+    electAfterAMinute();
+    passWithReports(1_900, OTHER);
+    assertSetupWaitEndsNow();
+  }
+
+  @Test
+  void memberThatFallsSilentDelaysReadinessForTwoSecondsAfterItsLastReport() {
+    electAfterAMinute();
+    passWithReports(5_000, OTHER, THIRD);
+    passWithReports(1_900, OTHER);
+    assertSetupWaitEndsNow();
+  }
+
+  @Test
+  void memberThatStartsSlowlyDelaysReadinessForAtMostTenSeconds() {
+    node.starting = THIRD;
+    electAfterAMinute();
+    passWithReports(9_900, OTHER);
+    assertSetupWaitEndsNow();
+  }
+
+  private void electAfterAMinute() {
     node.leader = null;
     startNewCluster();
     node.time.advance(60_000);
     node.leader = OTHER;
-    node.time.advance(9_900);
+  }
+
+  private void passWithReports(long millis, NodeId... reporting) {
+    for (long passed = 0; passed < millis; passed += 100) {
+      node.time.advance(100);
+      List.of(reporting).forEach(member -> report(member, Level.NEWEST));
+    }
+  }
+
+  private void assertSetupWaitEndsNow() {
     assertTrue(node.coordinator.isSettingUp());
-    node.time.advance(200);
+    passWithReports(200, OTHER);
     assertFalse(node.coordinator.isSettingUp());
   }
 

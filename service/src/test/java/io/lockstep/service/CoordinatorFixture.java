@@ -70,6 +70,7 @@ final class CoordinatorFixture {
   @Nullable NodeId leader = SELF;
   Membership membership = new Membership(List.of(SELF));
   boolean connected = true;
+  @Nullable NodeId starting;
   long clusterTimeMillis = 1_000;
   long confirmedAtNanos = RaftStatus.NEVER;
   long confirmedClusterTimeMillis;
@@ -402,6 +403,11 @@ final class CoordinatorFixture {
     @Override
     public void sendSnapshot(NodeId to, long term, SnapshotSource snapshot, SnapshotSent done) {
       throw new AssertionError("the coordinator must not send snapshots");
+    }
+
+    @Override
+    public boolean isStarting(NodeId peer) {
+      return peer.equals(starting);
     }
 
     @Override

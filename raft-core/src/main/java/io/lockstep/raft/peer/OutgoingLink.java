@@ -24,6 +24,7 @@ final class OutgoingLink {
   private final Predicate<NodeId> isConnected;
   private volatile @Nullable OutgoingConnection connection;
   private volatile PeerStats.@Nullable Denial denial;
+  private volatile long startingUntilNanos = System.nanoTime();
   private State state = State.IDLE;
   private long pauseMillis;
   private long timer = PeerContext.NO_TIMER;
@@ -74,6 +75,11 @@ final class OutgoingLink {
   @Nullable FullLink fullLink() {
     OutgoingConnection current = connection;
     return current == null ? null : current.fullLink();
+  }
+
+  /** Whether the peer has said within two of the longest pauses that it starts. Any thread. */
+  boolean isPeerStarting() {
+    return System.nanoTime() - startingUntilNanos < 0;
   }
 
   /** The current metrics of this link. Any thread may call this. */
@@ -218,10 +224,12 @@ final class OutgoingLink {
    * most rejections. It is short if one of the nodes is still starting or may lack log entries.
    */
   private void pauseAfter(Rejection rejection) {
-    boolean temporary =
-        rejection.reason() == RejectionReason.NOT_READY
-            || rejection.reason() == RejectionReason.UNCONFIRMED;
-    pause(temporary ? pauseMillis : local.options.times().reconnectMillisMax());
+    long millisMax = local.options.times().reconnectMillisMax();
+    boolean starting = rejection.reason() == RejectionReason.NOT_READY;
+    if (starting) {
+      startingUntilNanos = System.nanoTime() + 2 * millisMax * 1_000_000;
+    }
+    pause(starting || rejection.reason() == RejectionReason.UNCONFIRMED ? pauseMillis : millisMax);
   }
 
   private void pause(long millis) {

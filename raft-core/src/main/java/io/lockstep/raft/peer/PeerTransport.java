@@ -176,6 +176,12 @@ public final class PeerTransport implements Transport {
   }
 
   @Override
+  public boolean isStarting(NodeId peer) {
+    OutgoingLink link = link(peer);
+    return link != null && link.isPeerStarting();
+  }
+
+  @Override
   public List<PredecessorMember> predecessorMembers() {
     return local.predecessors.current();
   }

@@ -46,6 +46,11 @@ public interface Transport {
   /** Whether this member seems to be connected. */
   boolean connected(NodeId peer);
 
+  /** Whether this member has just refused a connection because it is still starting. */
+  default boolean isStarting(NodeId peer) {
+    return false;
+  }
+
   /** The link to this member if it is full; otherwise null. */
   default @Nullable FullLink fullLink(NodeId peer) {
     return null;

@@ -126,6 +126,18 @@ class OutgoingLinkTest {
   }
 
   @Test
+  void peerCountsAsStartingOnlyWhileItSaysSo() throws Exception {
+    refuseWith(RejectionReason.TOO_MANY);
+    until(() -> node.refusedByPeers(RejectionReason.TOO_MANY) == 1);
+    assertFalse(node.transport.isStarting(N2));
+    server.close();
+    try (TestNode _ = TestNode.starting(vertx, member(N2, 1, 2), TestNode.options(N2, ports))) {
+      until(() -> node.transport.isStarting(N2));
+    }
+    until(() -> !node.transport.isStarting(N2));
+  }
+
+  @Test
   void consecutiveDenialsOfMembershipAreCounted() throws Exception {
     refuseWith(RejectionReason.FOREIGN_CLUSTER);
     refuseWith(RejectionReason.UNKNOWN_NODE);
