@@ -15,8 +15,6 @@ import (
 )
 
 const (
-	renewalPeriod  = ttl / 3
-	doubtAfter     = ttl * 3 / 4 // as in Lockstep's clients
 	connectTimeout = 5 * time.Second
 	requestTimeout = 3 * time.Second
 	retryPauseMax  = 500 * time.Millisecond
@@ -93,8 +91,8 @@ func (c *simpleClient) renewOn(connection net.Conn) error {
 			timeout.Reset(requestTimeout)
 			err, due = c.protocol.replace(), time.Now()
 		} else if err == nil {
-			c.holdUntil(due.Add(doubtAfter))
-			due = due.Add(renewalPeriod)
+			c.holdUntil(due.Add(doubtAfter()))
+			due = due.Add(renewalPeriod())
 		}
 		if err != nil {
 			return err

@@ -60,6 +60,13 @@ class BenchCommandTest {
   }
 
   @Test
+  void observersWithTlsOrWithoutAPortAreRefusedBeforeANodeStarts() {
+    assertEquals(2, line.execute("fleet", "--kinds=plain,grpc", "--observers=1"));
+    assertEquals(2, line.execute("fleet", "--kinds=plain", "--observers=8"));
+    assertTrue(output.toString().contains("0 to 7, and needs --kinds plain"), output.toString());
+  }
+
+  @Test
   void zeroTurnsAreRefusedBeforeANodeStarts() {
     assertEquals(2, line.execute("compare", "--turns", "0"));
     assertTrue(output.toString().contains("'0' is not a positive number"), output.toString());

@@ -7,11 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The process with all clients of a fleet. Its source is in {@code src/main/go}. */
+/** The processes with the clients of a fleet. Their source is in {@code src/main/go}. */
 public final class FleetClients implements AutoCloseable {
   /** The kinds of clients. */
   public enum Kind {
@@ -22,7 +23,9 @@ public final class FleetClients implements AutoCloseable {
     /** A simple client of etcd's gRPC API, with a lease. */
     GRPC,
     /** A simple client of ZooKeeper's protocol, with a session. */
-    ZOOKEEPER;
+    ZOOKEEPER,
+    /** A simple client without TLS, with a lock. It uses Lockstep's API or etcd's JSON gateway. */
+    PLAIN;
 
     @Override
     public String toString() {
@@ -33,21 +36,34 @@ public final class FleetClients implements AutoCloseable {
   /** The present holders, and how often a holder had to stop so far. */
   record Counts(int holders, int stops) {}
 
-  private final Process process;
+  /** The clients of a run. They start evenly over {@code arrivalSeconds}. */
+  public record Fleet(
+      Path program, Kind kind, int size, int ttlSeconds, int arrivalSeconds, Path certificate) {}
 
-  FleetClients(Path program, Kind kind, int count, List<Integer> ports, Path certificate)
+  /** Leaves room below a limit of 20,000 open files. */
+  static final int PER_PROCESS = 15_000;
+
+  private final List<Process> processes = new ArrayList<>();
+
+  /** {@code isEtcd} lets plain clients use etcd's JSON gateway. */
+  FleetClients(Fleet fleet, List<Integer> ports, boolean isEtcd, int perProcess)
       throws IOException {
     String addresses =
         ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            program.toString(),
-            "-kind=" + kind,
-            "-clients=" + count,
-            "-addresses=" + addresses,
-            "-certs=" + certificate);
-    builder.environment().keySet().removeIf(name -> name.startsWith("LOCKSTEP_"));
-    process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    for (int first = 0; first < fleet.size; first += perProcess) {
+      ProcessBuilder builder =
+          new ProcessBuilder(
+              fleet.program.toString(),
+              "-kind=" + (isEtcd && fleet.kind == Kind.PLAIN ? "gateway" : fleet.kind),
+              "-first=" + first,
+              "-clients=" + Math.min(perProcess, fleet.size - first),
+              "-ttl=" + fleet.ttlSeconds + "s",
+              "-arrival=" + fleet.arrivalSeconds + "s",
+              "-addresses=" + addresses,
+              "-certs=" + fleet.certificate);
+      builder.environment().keySet().removeIf(name -> name.startsWith("LOCKSTEP_"));
+      processes.add(builder.redirectError(ProcessBuilder.Redirect.INHERIT).start());
+    }
   }
 
   /** Compiles the program into {@code folder}, with the Go client in {@code library}. */
@@ -71,21 +87,31 @@ public final class FleetClients implements AutoCloseable {
   }
 
   Counts counts() throws IOException {
-    process.outputWriter(UTF_8).append('\n').flush();
-    String line = process.inputReader(UTF_8).readLine();
-    if (line == null) {
-      throw new IOException("the clients have ended: see their message above");
+    for (Process process : processes) {
+      process.outputWriter(UTF_8).append('\n').flush();
     }
-    String[] numbers = line.split(" ", -1);
-    return new Counts(Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1]));
+    int holders = 0;
+    int stops = 0;
+    for (Process process : processes) {
+      String line = process.inputReader(UTF_8).readLine();
+      if (line == null) {
+        throw new IOException("the clients have ended: see their message above");
+      }
+      String[] numbers = line.split(" ", -1);
+      holders += Integer.parseInt(numbers[0]);
+      stops += Integer.parseInt(numbers[1]);
+    }
+    return new Counts(holders, stops);
   }
 
   Duration cpuTime() {
-    return process.info().totalCpuDuration().orElseThrow();
+    return processes.stream()
+        .map(process -> process.info().totalCpuDuration().orElseThrow())
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    processes.forEach(process -> process.destroyForcibly().onExit().join());
   }
 }

@@ -1,7 +1,10 @@
 package io.lockstep.bench.fleet;
 
 import io.lockstep.bench.client.ClusterClient;
+import io.lockstep.bench.cluster.EtcdCluster;
 import io.lockstep.bench.cluster.RunningCluster;
+import io.lockstep.bench.fleet.FleetClients.Fleet;
+import io.lockstep.bench.fleet.FleetClients.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,10 +14,6 @@ import java.util.function.Consumer;
 
 /** Takes one fleet through some events on a new cluster, and prints a row for each. */
 public final class FleetRun {
-  /** The TTL of the clients. A holder that an event harms stops within this time. */
-  private static final int TTL_SECONDS = 15;
-
-  private static final int OUTAGE_MILLIS = 20_000;
   private static final int RECOVERY_SECONDS_MAX = 180;
   private static final int POLL_MILLIS = 200;
 
@@ -23,14 +22,13 @@ public final class FleetRun {
     REST,
     /** Kills the first node, and starts it again after the measurement. */
     CRASH,
+    /** The same with the leader. */
+    FAILOVER,
     /** Stops and starts each node, as soon as the previous one serves. */
     RESTART,
-    /** Kills all nodes, and starts them 20 s later. */
+    /** Kills all nodes, and starts them after a pause. */
     OUTAGE
   }
-
-  /** The clients of a run. */
-  public record Fleet(Path program, FleetClients.Kind kind, int size, Path certificate) {}
 
   private record Sample(
       double seconds, int stops, long connections, double nodeSeconds, double clientSeconds) {}
@@ -38,92 +36,129 @@ public final class FleetRun {
   private final RunningCluster running;
   private final FleetClients clients;
   private final int size;
+
+  /** A holder that an event harms stops within this time. */
+  private final int ttlSeconds;
+
+  /** The voters and the observers. */
+  private final int members;
+
   private final Consumer<String> out;
 
   /** The memory of one node before the clients came. */
   private final long emptyKibibytes;
 
-  private FleetRun(RunningCluster running, FleetClients clients, int size, Consumer<String> out) {
+  private FleetRun(
+      RunningCluster running,
+      FleetClients clients,
+      Fleet fleet,
+      int members,
+      Consumer<String> out) {
     this.running = running;
     this.clients = clients;
-    this.size = size;
+    this.size = fleet.size();
+    this.ttlSeconds = fleet.ttlSeconds();
+    this.members = members;
     this.out = out;
-    this.emptyKibibytes = running.nodes.memoryKibibytes().sum() / running.cluster.nodes();
+    this.emptyKibibytes = running.nodes.memoryKibibytes().sum() / members;
   }
 
   /** Omits the remaining events if the fleet does not recover from one. */
   public static void run(
-      SecureCluster secure, Fleet fleet, List<Event> events, Path data, Consumer<String> out)
+      FleetCluster target,
+      Fleet fleet,
+      List<Event> events,
+      int outageSeconds,
+      Path data,
+      Consumer<String> out)
       throws IOException {
     out.accept(
         "\n%s, %s clients of the kind %s"
-            .formatted(secure.cluster().product(), fleet.size, fleet.kind));
+            .formatted(target.cluster().product(), fleet.size(), fleet.kind()));
     out.accept(
         "| Event | Stopped holders | All hold after, s | Handshakes begun | Nodes, cores"
             + " | Clients, cores | Nodes, us/s per client | Nodes, KiB per client"
             + " | Largest node, MiB |");
     out.accept("| --- ".repeat(9) + "|");
     try (RunningCluster running =
-        RunningCluster.create(secure.cluster(), secure.launcher(), data)) {
+        RunningCluster.create(target.cluster(), target.launcher(), data)) {
       running.probeRarely();
       running.restart();
       running.fill(0, ClusterClient.KEYS);
-      try (FleetClients clients =
-          new FleetClients(
-              fleet.program, fleet.kind, fleet.size, secure.ports(), fleet.certificate)) {
-        FleetRun run = new FleetRun(running, clients, fleet.size, out);
-        boolean allHold = run.observe("start", run.sample(), TTL_SECONDS);
+      int members = target.ports().size();
+      for (int observer = target.cluster().nodes(); observer < members; observer++) {
+        running.startMember(observer);
+      }
+      boolean isEtcd = target.cluster() instanceof EtcdCluster;
+      int perProcess = fleet.kind() == Kind.PLAIN ? FleetClients.PER_PROCESS : fleet.size();
+      try (FleetClients clients = new FleetClients(fleet, target.ports(), isEtcd, perProcess)) {
+        FleetRun run = new FleetRun(running, clients, fleet, members, out);
+        boolean allHold = run.observe("start", run.sample(), fleet.arrivalSeconds());
         for (int i = 0; allHold && i < events.size(); i++) {
-          allHold = run.cause(events.get(i));
+          allHold = run.cause(events.get(i), outageSeconds);
         }
       }
     }
   }
 
-  private boolean cause(Event event) throws IOException {
-    Sample before = sample();
+  private boolean cause(Event event, int outageSeconds) throws IOException {
     return switch (event) {
-      case REST -> observe("rest", before, TTL_SECONDS);
-      case CRASH -> {
-        running.nodes.crash(0);
-        boolean allHold = observe("crash", before, TTL_SECONDS);
-        if (allHold) {
-          Sample crashed = sample();
-          running.startMember(0);
-          allHold = observe("return of that node", crashed, 0);
-        }
-        yield allHold;
-      }
-      case RESTART -> {
-        for (int node : running.allNodes()) {
-          running.nodes.stop(node);
-          running.startMember(node);
-        }
-        yield observe("rolling restart", before, TTL_SECONDS);
-      }
-      case OUTAGE -> {
-        running.allNodes().forEach(running.nodes::crash);
-        running.pause(OUTAGE_MILLIS);
-        Sample down = sample();
-        for (int node : running.allNodes()) {
-          running.nodes.start(node);
-        }
-        yield observe("after the outage", down, 0);
-      }
+      case REST -> observe("rest", sample(), ttlSeconds);
+      case CRASH -> crash("crash", 0);
+      case FAILOVER -> crash("crash of the leader", running.leader());
+      case RESTART -> restart();
+      case OUTAGE -> outage(outageSeconds);
     };
+  }
+
+  private boolean crash(String event, int node) throws IOException {
+    Sample before = sample();
+    running.nodes.crash(node);
+    if (!observe(event, before, ttlSeconds)) {
+      return false;
+    }
+    Sample crashed = sample();
+    running.startMember(node);
+    return observe("return of that node", crashed, 0);
+  }
+
+  private boolean restart() throws IOException {
+    Sample before = sample();
+    for (int node = 0; node < members; node++) {
+      running.nodes.stop(node);
+      running.startMember(node);
+    }
+    return observe("rolling restart", before, ttlSeconds);
+  }
+
+  /** An outage of a whole TTL stops all holders, so its row counts only the time after it. */
+  private boolean outage(int seconds) throws IOException {
+    Sample before = sample();
+    for (int node = 0; node < members; node++) {
+      running.nodes.crash(node);
+    }
+    running.pause(seconds * 1_000L);
+    Sample down = sample();
+    for (int node = 0; node < members; node++) {
+      running.nodes.start(node);
+    }
+    return seconds < ttlSeconds
+        ? observe("outage", before, ttlSeconds)
+        : observe("after the outage", down, 0);
   }
 
   /** Waits for at least {@code secondsMin}, and until all clients hold. Returns whether they do. */
   private boolean observe(String event, Sample before, int secondsMin) throws IOException {
     double began = now();
     double lastIncomplete = began;
+    int secondsMax = Math.max(RECOVERY_SECONDS_MAX, 2 * secondsMin);
     int holders;
     do {
       running.pause(POLL_MILLIS);
       running.nodes.requireRunning();
       holders = clients.counts().holders();
       lastIncomplete = holders < size ? now() : lastIncomplete;
-    } while (now() - began < (holders < size ? RECOVERY_SECONDS_MAX : secondsMin));
+    } while (now() - began < (holders < size ? secondsMax : secondsMin));
     Sample after = sample();
     double seconds = after.seconds - before.seconds;
     double cores = (after.nodeSeconds - before.nodeSeconds) / seconds;
@@ -134,7 +169,7 @@ public final class FleetRun {
             event,
             after.stops - before.stops,
             holders < size
-                ? "only " + holders + " after " + RECOVERY_SECONDS_MAX
+                ? "only " + holders + " after " + secondsMax
                 : Long.toString(Math.round(lastIncomplete - began)),
             after.connections - before.connections,
             cores,

@@ -9,29 +9,38 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A cluster with ports that demand client certificates. All products use the certificates of {@link
- * LockstepCluster#withTls}. etcd and ZooKeeper keep their plain ports for the benchmark's probes.
+ * A cluster, and the port for the fleet at each member. Ports with TLS demand client certificates,
+ * and all products use those of {@link LockstepCluster#withTls}. etcd and ZooKeeper keep their
+ * plain ports for the benchmark's probes.
  */
-public record SecureCluster(Cluster cluster, List<Integer> ports, NodeProcesses.Launcher launcher) {
+public record FleetCluster(Cluster cluster, List<Integer> ports, NodeProcesses.Launcher launcher) {
+  /** A cluster without TLS. Only Lockstep can have observers. */
+  public static FleetCluster plain(Cluster cluster, int observers) {
+    List<Integer> ports =
+        IntStream.range(0, cluster.nodes() + observers).mapToObj(cluster::clientPort).toList();
+    return new FleetCluster(cluster, ports, cluster::command);
+  }
+
   /** {@code cluster} must have TLS. */
-  public static SecureCluster of(LockstepCluster cluster, FleetClients.Kind kind) {
+  public static FleetCluster of(LockstepCluster cluster, FleetClients.Kind kind) {
     if (kind != FleetClients.Kind.ZOOKEEPER) {
-      return new SecureCluster(cluster, cluster.clientPorts(), cluster::command);
+      return new FleetCluster(cluster, cluster.clientPorts(), cluster::command);
     }
     List<Integer> ports = freePorts(cluster);
-    return new SecureCluster(
+    return new FleetCluster(
         cluster,
         ports,
         (node, data) ->
             concat(cluster.command(node, data), "--zookeeper=127.0.0.1:" + ports.get(node)));
   }
 
-  public static SecureCluster of(EtcdCluster cluster, Path certificates) {
+  public static FleetCluster of(EtcdCluster cluster, Path certificates) {
     List<Integer> ports = freePorts(cluster);
-    return new SecureCluster(
+    return new FleetCluster(
         cluster,
         ports,
         (node, data) -> {
@@ -47,9 +56,9 @@ public record SecureCluster(Cluster cluster, List<Integer> ports, NodeProcesses.
         });
   }
 
-  public static SecureCluster of(ZookeeperCluster cluster, Path certificates) {
+  public static FleetCluster of(ZookeeperCluster cluster, Path certificates) {
     List<Integer> ports = freePorts(cluster);
-    return new SecureCluster(
+    return new FleetCluster(
         cluster,
         ports,
         (node, data) -> {
@@ -72,8 +81,8 @@ public record SecureCluster(Cluster cluster, List<Integer> ports, NodeProcesses.
         });
   }
 
-  public SecureCluster withLowPriority() {
-    return new SecureCluster(
+  public FleetCluster withLowPriority() {
+    return new FleetCluster(
         cluster,
         ports,
         (node, data) ->
