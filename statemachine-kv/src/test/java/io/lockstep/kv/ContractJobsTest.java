@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.JobName;
@@ -20,6 +21,7 @@ import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestKey;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LockGranted;
 import io.lockstep.kv.command.RunInfo;
@@ -127,6 +129,12 @@ class ContractJobsTest {
     Result second = machine.submit(new RequestKey("ann", b("2"), b("2")), pause).result();
 
     assertEquals(result, second.getClass().getSimpleName());
+  }
+
+  @Test
+  void pauseKeepsThePriorityOfAnOperatorUnderLoad() {
+    Command pause = new Command.PauseJob(new JobName(b("job"), true), 0);
+    assertEquals(RequestPriority.SERVICE, CommandTraits.of(pause).priority());
   }
 
   @Test

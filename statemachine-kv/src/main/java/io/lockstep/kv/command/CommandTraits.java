@@ -168,9 +168,9 @@ public record CommandTraits(
           row(17, SEVENTH, REMOVE, DELETES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.FailStart _ ->
           row(18, EIGHTH, WRITE, GROWS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      // With this priority, an operator can pause a job while a disk is full.
+      // With this priority, an operator can pause a job on a node that is full or overloaded.
       case Command.PauseJob _ ->
-          row(18, EIGHTH, REMOVE, CHANGES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+          row(18, EIGHTH, SERVICE, CHANGES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
     };
   }
 
