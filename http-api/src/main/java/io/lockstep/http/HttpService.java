@@ -1,5 +1,6 @@
 package io.lockstep.http;
 
+import io.lockstep.http.accept.AcceptGate;
 import io.lockstep.http.cluster.Backups;
 import io.lockstep.http.cluster.Diagnostics;
 import io.lockstep.http.cluster.MetricsPage;
@@ -54,6 +55,7 @@ public final class HttpService {
 
   private static final int RADIX = 36;
   private static final int ADMIN_CONNECTIONS_MAX = 100;
+  private static final int ADMIN_SOCKETS_MAX = 128;
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpService.class);
 
@@ -75,6 +77,7 @@ public final class HttpService {
   private HttpService(
       Vertx vertx,
       HttpOptions options,
+      AcceptGate gate,
       Coordinator coordinator,
       ClusterDirectory directory,
       KeyRing keys,
@@ -122,12 +125,13 @@ public final class HttpService {
             warnings);
     this.limits =
         ClientLimits.of(
-            options.sizes().connectionsMax(), options.sizes().connectionsPerAddressMax());
+            gate, options.sizes().connectionsMax(), options.sizes().connectionsPerAddressMax());
   }
 
   /**
    * Creates the API of a node. It serves nothing before {@link #start}.
    *
+   * @param gate decides when the ports accept; the same as that of the {@link StartingService}
    * @param keys the keys that this node uses to sign grants
    * @param metrics the content of {@code /metrics}
    * @param listener is called after each response
@@ -136,6 +140,7 @@ public final class HttpService {
   public static HttpService create(
       Vertx vertx,
       HttpOptions options,
+      AcceptGate gate,
       Coordinator coordinator,
       ClusterDirectory directory,
       KeyRing keys,
@@ -147,6 +152,7 @@ public final class HttpService {
     return new HttpService(
         vertx,
         options,
+        gate,
         coordinator,
         directory,
         keys,
@@ -163,6 +169,7 @@ public final class HttpService {
    */
   public Future<Integer> start() {
     warnings.forEach(LOG::warn);
+    limits.gate().startsWhile(parts::isStarting);
     DeploymentOptions deploymentOptions = new DeploymentOptions().setInstances(options.loops());
     return vertx
         .deployVerticle(
@@ -206,7 +213,9 @@ public final class HttpService {
     AdminSocket socket = new AdminSocket(path);
     HttpOptions local = options.forLocalSocket();
     // A separate limit lets an administrator connect even when clients have used up theirs.
-    ClientLimits ownLimit = ClientLimits.of(ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_MAX);
+    AcceptGate ownGate = new AcceptGate(ADMIN_SOCKETS_MAX, 1, coordinator.clock()::nanoTime);
+    ownGate.startsWhile(() -> false);
+    ClientLimits ownLimit = ClientLimits.of(ownGate, ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_MAX);
     return vertx
         .executeBlocking(socket::prepare)
         .compose(

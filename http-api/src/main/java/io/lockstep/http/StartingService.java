@@ -1,5 +1,6 @@
 package io.lockstep.http;
 
+import io.lockstep.http.accept.AcceptGate;
 import io.lockstep.http.connection.ClientLimits;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.request.JsonWriter;
@@ -9,7 +10,6 @@ import io.lockstep.http.resource.PathRules;
 import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.NodeInfo;
 import io.lockstep.http.server.RequestMemory;
@@ -20,7 +20,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,19 +34,10 @@ public final class StartingService {
 
   private static final long CLOSE_MILLIS_MAX = 1_000;
   private static final long POLL_MILLIS = 10;
-  private static final int FEW_CONNECTIONS = 100;
-
-  private enum Port {
-    OPEN,
-    OPEN_FOR_FEW,
-    CLOSED
-  }
 
   private final Vertx vertx;
   private final HttpServerVerticle verticle;
   private final String deployment;
-  private final AtomicReference<Port> port = new AtomicReference<>(Port.OPEN);
-  private final Promise<Void> closedForFleet = Promise.promise();
 
   private StartingService(Vertx vertx, HttpServerVerticle verticle, String deployment) {
     this.vertx = vertx;
@@ -64,6 +54,7 @@ public final class StartingService {
   public static Future<StartingService> listen(
       Vertx vertx,
       HttpOptions options,
+      AcceptGate gate,
       PortProtocol protocol,
       NodeId node,
       Supplier<String> waiting) {
@@ -82,40 +73,12 @@ public final class StartingService {
             ServerContext.Port.CLIENT);
     ClientLimits limits =
         ClientLimits.of(
-            options.sizes().connectionsMax(), options.sizes().connectionsPerAddressMax());
+            gate, options.sizes().connectionsMax(), options.sizes().connectionsPerAddressMax());
     Router router = new StartingResource(protocol, node, waiting).newRouter();
     HttpServerVerticle verticle =
         new HttpServerVerticle(
             options, parts, limits, () -> "", options.address(), protocol, loop -> router);
     return vertx.deployVerticle(verticle).map(id -> new StartingService(vertx, verticle, id));
-  }
-
-  /**
-   * Lets this server close its port if a fleet connects. A refused client tries another node at
-   * once, and costs this node nothing.
-   */
-  public void closeIfFleetArrives() {
-    port.set(Port.OPEN_FOR_FEW);
-    HttpLoop loop = verticle.loop();
-    loop.context().runOnContext(_ -> loop.onSweep(_ -> closeIfFleetHasArrived()));
-  }
-
-  private void closeIfFleetHasArrived() {
-    if (verticle.openConnections() > FEW_CONNECTIONS
-        && port.compareAndSet(Port.OPEN_FOR_FEW, Port.CLOSED)) {
-      vertx.undeploy(deployment).onComplete(closedForFleet);
-    }
-  }
-
-  /**
-   * Undoes {@link #closeIfFleetArrives}. Completes with false if a fleet has closed the port;
-   * {@link #close} must not be called then.
-   */
-  public Future<Boolean> keepOpen() {
-    closeIfFleetHasArrived();
-    return port.compareAndExchange(Port.OPEN_FOR_FEW, Port.OPEN) == Port.CLOSED
-        ? closedForFleet.future().map(false)
-        : Future.succeededFuture(true);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.lockstep.zookeeper;
 
+import io.lockstep.http.accept.AcceptGate;
 import io.lockstep.http.connection.ConnectionLimit;
 import io.lockstep.http.dispatch.Handshakes;
 import io.lockstep.http.server.HttpLoop;
@@ -68,6 +69,7 @@ final class PortListener {
     TcpKeepAlive.enable(socket);
     ChannelHandlerContext vertx = VertxInternals.handlerContext(socket);
     Channel channel = vertx.channel();
+    AcceptGate.arrived(channel, loop.loop()::afterTurn);
     channel
         .config()
         .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 1_024, READ_BYTES_MAX));
@@ -139,6 +141,7 @@ final class PortListener {
               + " --connections or --connections-per-address");
       return;
     }
+    AcceptGate.admitted(channel);
     channel.closeFuture().addListener(_ -> limit.closed(peer.host()));
     wire.serve(sessions.accept(wire, peer));
   }

@@ -124,7 +124,12 @@ class GrpcNodeStateTest {
     try {
       HttpOptions options = HttpOptions.listen("127.0.0.1", port);
       StartingService.listen(
-              vertx, options, TestProtocols.AVAILABLE, new NodeId("n1"), () -> "waits for n2")
+              vertx,
+              options,
+              HttpTestNode.newGate(),
+              TestProtocols.AVAILABLE,
+              new NodeId("n1"),
+              () -> "waits for n2")
           .await();
       try (RawHttp2Client probe = new RawHttp2Client(port)) {
         assertEquals(200, probe.request("GET", "/livez").status());

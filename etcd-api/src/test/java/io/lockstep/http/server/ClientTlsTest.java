@@ -343,7 +343,12 @@ class ClientTlsTest {
     HttpOptions options = HttpOptions.listen("127.0.0.1", port).withTls(SOURCE);
     StartingService starting =
         StartingService.listen(
-                VERTX, options, TestProtocols.AVAILABLE, new NodeId("n1"), () -> "waits for n2")
+                VERTX,
+                options,
+                HttpTestNode.newGate(),
+                TestProtocols.AVAILABLE,
+                new NodeId("n1"),
+                () -> "waits for n2")
             .toCompletionStage()
             .toCompletableFuture()
             .get();

@@ -1,13 +1,19 @@
 package io.lockstep.http.connection;
 
-/** The limits on the connections and the HTTP/2 streams of a port. All loops share them. */
-public record ClientLimits(ConnectionLimit connections, StreamLimit streams) {
+import io.lockstep.http.accept.AcceptGate;
+
+/**
+ * The limits on the sockets, the connections and the HTTP/2 streams of a port. All loops share
+ * them.
+ */
+public record ClientLimits(AcceptGate gate, ConnectionLimit connections, StreamLimit streams) {
   private static final long HELD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
   /** Allows as many streams as connections. One address may use at least half of the streams. */
-  public static ClientLimits of(int connectionsMax, int perAddressMax) {
+  public static ClientLimits of(AcceptGate gate, int connectionsMax, int perAddressMax) {
     int streamsPerAddressMax = Math.max(perAddressMax, connectionsMax / 2);
     return new ClientLimits(
+        gate,
         new ConnectionLimit(connectionsMax, perAddressMax),
         new StreamLimit(connectionsMax, streamsPerAddressMax, HELD_BYTES_MAX));
   }

@@ -1,5 +1,6 @@
 package io.lockstep.http.dispatch;
 
+import io.lockstep.http.accept.AcceptGate;
 import io.lockstep.http.connection.ClientLimits;
 import io.lockstep.http.connection.ClientSocket;
 import io.lockstep.http.connection.Http1RequestChannel;
@@ -82,7 +83,6 @@ public final class RequestDispatcher {
     this.preparation = preparation;
     this.handshakes = new Handshakes(loop, parts.tls());
     AccessControl access = parts.access();
-    loop.handshakes().deferBurstsWhile(parts::isStarting);
     if (access != null) {
       loop.onSweep(nowNanos -> recheck(access));
     }
@@ -100,6 +100,7 @@ public final class RequestDispatcher {
 
   /** Handles a new connection. */
   public void connected(HttpConnection http) {
+    AcceptGate.arrived(VertxInternals.channel(http), loop::afterTurn);
     TcpKeepAlive.enable(http);
     SocketAddress remote = http.remoteAddress(true);
     String host = remote == null ? null : remote.hostAddress();
@@ -132,6 +133,8 @@ public final class RequestDispatcher {
         });
     if (limitReached > 0) {
       extraConnections.add(connection);
+    } else {
+      AcceptGate.admitted(VertxInternals.channel(http));
     }
   }
 

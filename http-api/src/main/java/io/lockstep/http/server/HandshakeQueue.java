@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -36,12 +35,6 @@ public final class HandshakeQueue {
   /** The node is overloaded if {@link #BURST_SIZE} clients give up within this time. */
   private static final long OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /**
-   * Limits how long a starting node defers handshakes. After this time the node only waits for
-   * other members, and its processors are idle.
-   */
-  public static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
-
   /** A client sends only its hello before it gets a response, and that has about 2 KiB. */
   static final int USUAL_HELLO_BYTES = 4 << 10;
 
@@ -57,14 +50,10 @@ public final class HandshakeQueue {
   private record Address(Set<Entry> admitted, Waiting overflow) {}
 
   private final LongSupplier nanoTime;
-  private final long createdNanos;
   private final Consumer<Runnable> nextTurn;
   private final Map<String, Address> addresses = new HashMap<>();
   private final Waiting admitted = new Waiting();
   private final Deque<Runnable> waitingSteps = new ArrayDeque<>();
-  private BooleanSupplier isStarting = () -> false;
-
-  private final RecentEvents arrivals = new RecentEvents();
   private final RecentEvents abandoned = new RecentEvents();
 
   /** The bytes above the usual size, for each handshake that has any. */
@@ -77,15 +66,6 @@ public final class HandshakeQueue {
   HandshakeQueue(LongSupplier nanoTime, Consumer<Runnable> nextTurn) {
     this.nanoTime = nanoTime;
     this.nextTurn = nextTurn;
-    this.createdNanos = nanoTime.getAsLong();
-  }
-
-  /**
-   * Defers a burst of handshakes while the node starts. They would delay the start, and the node
-   * would then close their connections.
-   */
-  public void deferBurstsWhile(BooleanSupplier starting) {
-    isStarting = starting;
   }
 
   /** Runs {@code begin} in a later turn. By then the loop knows if the client has already gone. */
@@ -94,7 +74,6 @@ public final class HandshakeQueue {
     Address from =
         addresses.computeIfAbsent(address, _ -> new Address(new HashSet<>(), new Waiting()));
     from.overflow.entries.add(entry);
-    arrivals.add(entry.sinceNanos);
     admitNext(from);
     return entry;
   }
@@ -164,21 +143,10 @@ public final class HandshakeQueue {
   }
 
   private boolean mayAdvance() {
-    return steps < STEPS_MAX
-        && (!waitingSteps.isEmpty() || !admitted.entries.isEmpty() && !defersBurst());
+    return steps < STEPS_MAX && (!waitingSteps.isEmpty() || !admitted.entries.isEmpty());
   }
 
-  private boolean defersBurst() {
-    long now = nanoTime.getAsLong();
-    int waiting = admitted.entries.size();
-    // A single client that polls has only one handshake at a time.
-    boolean isBurst =
-        waiting > BURST_SIZE || waiting > 1 && arrivals.hasBurstSince(now - LATE_NANOS);
-    return isBurst && now - createdNanos < START_NANOS_MAX && isStarting.getAsBoolean();
-  }
-
-  /** The loop also calls this periodically, because no event reports the end of a start. */
-  void schedule() {
+  private void schedule() {
     if (!scheduled && mayAdvance()) {
       scheduled = true;
       nextTurn.accept(this::advance);

@@ -48,8 +48,7 @@ public final class HttpLoop {
   private final LongWork longWork = new LongWork(System::nanoTime, this::inNextTurn);
   private final FairSteps<Object> fairSteps = new FairSteps<>(System::nanoTime, this::inNextTurn);
   private final FairSteps<Object> bodySteps = new FairSteps<>(System::nanoTime, this::inNextTurn);
-  private final HandshakeQueue handshakes =
-      new HandshakeQueue(System::nanoTime, step -> inNextTurn(() -> afterTasks(step)));
+  private final HandshakeQueue handshakes = new HandshakeQueue(System::nanoTime, this::afterTurn);
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Set<BodyReader> bodies = new LinkedHashSet<>();
   private final Set<ResponseStream> streams = new LinkedHashSet<>();
@@ -243,7 +242,6 @@ public final class HttpLoop {
   /** Enforces the timeouts of requests and connections. Called a few times per second. */
   public void sweep(long nowNanos) {
     sweptNanos = nowNanos;
-    handshakes.schedule();
     fairSteps.sweep();
     bodySteps.sweep();
     // A walk can outlast this sweep, so its steps use the time of the latest one.
@@ -390,21 +388,34 @@ public final class HttpLoop {
   }
 
   /**
-   * Begins handshakes after the responses that wait now. Otherwise new clients would add requests
-   * faster than the loop responds, and all clients would time out.
+   * Runs a step for new clients after the loop has read its connections, and has sent the responses
+   * that wait then. Otherwise new clients would add requests faster than the loop responds, and all
+   * clients would time out.
    */
-  private void afterTasks(Runnable handshakeStep) {
+  public void afterTurn(Runnable step) {
+    inNextTurn(() -> afterTasks(step));
+  }
+
+  private void afterTasks(Runnable step) {
     if (tasks.isEmpty()) {
-      attempt("a handshake", handshakeStep);
+      attempt("a step for a new client", step);
       return;
     }
     tasks.add(
         new LoopTask() {
           @Override
           protected void run() {
-            handshakeStep.run();
+            step.run();
           }
         });
+  }
+
+  /**
+   * Responses get twice the time that the rest of the turn took. With less, the loop could begin
+   * requests faster than it finishes them.
+   */
+  private static long shareOfTasksAfter(long waitedNanos) {
+    return Math.max(LongWork.SHARE_NANOS, 2 * waitedNanos);
   }
 
   /** Runs the waiting tasks until the time for one turn is used up. */
@@ -416,7 +427,7 @@ public final class HttpLoop {
       if (!tasks.isEmpty() && System.nanoTime() - started >= shareNanos) {
         tasksScheduled = true;
         long paused = System.nanoTime();
-        inNextTurn(() -> runTasks(LongWork.shareAfter(System.nanoTime() - paused)));
+        inNextTurn(() -> runTasks(shareOfTasksAfter(System.nanoTime() - paused)));
         return;
       }
     }

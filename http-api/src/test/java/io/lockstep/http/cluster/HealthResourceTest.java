@@ -98,7 +98,12 @@ class HealthResourceTest {
       int port = Ports.free();
       HttpOptions options = HttpOptions.listen("127.0.0.1", port);
       StartingService.listen(
-              vertx, options, TestProtocols.AVAILABLE, new NodeId("n1"), () -> "waits for n2")
+              vertx,
+              options,
+              HttpTestNode.newGate(),
+              TestProtocols.AVAILABLE,
+              new NodeId("n1"),
+              () -> "waits for n2")
           .await();
       assertEquals(200, haproxyCheck(new RawHttpClient(port), "/livez").status());
       assertEquals(503, haproxyCheck(new RawHttpClient(port), "/readyz").status());

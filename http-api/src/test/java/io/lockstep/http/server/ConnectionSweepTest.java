@@ -8,6 +8,7 @@ import io.lockstep.http.connection.Http2Detector;
 import io.lockstep.http.connection.Http2Session;
 import io.lockstep.http.connection.RequestChannel;
 import io.lockstep.http.connection.UnsentLimit;
+import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.raft.vertx.VertxInternals;
@@ -114,7 +115,7 @@ class ConnectionSweepTest {
         new Http2Session(
             connection.socket(),
             loop.context(),
-            ClientLimits.of(1, 1).streams(),
+            ClientLimits.of(HttpTestNode.newGate(), 1, 1).streams(),
             new Http2Session.HeadLimit(1_024, 1_024),
             listener,
             0);

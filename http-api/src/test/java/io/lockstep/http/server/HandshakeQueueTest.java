@@ -95,20 +95,6 @@ class HandshakeQueueTest {
   }
 
   @Test
-  void startingNodeServesAProbeButHoldsAFleetForALimitedTime() {
-    queue.deferBurstsWhile(() -> true);
-    add(0);
-    turns.remove().run();
-    IntStream.rangeClosed(1, HandshakeQueue.BURST_SIZE + 1).forEach(this::add);
-    turns.remove().run();
-    assertEquals(List.of(0), begun);
-    now += HandshakeQueue.START_NANOS_MAX;
-    queue.schedule();
-    turns.remove().run();
-    assertEquals(HandshakeQueue.STEPS_MAX, begun.size());
-  }
-
-  @Test
   void handshakesThatWaitForTheirClientsHoldNoPlace() {
     IntStream.range(0, 1_000).forEach(client -> queue.add("proxy", () -> begun.add(client)));
     runTurns();

@@ -2,6 +2,7 @@ package io.lockstep.http.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.fixture.Waiting;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -121,7 +123,7 @@ class HttpLoopTest {
   @Test
   void handshakeBeginsAfterTheWaitingResponsesButBeforeLaterOnes() {
     Queue<String> ran = new ConcurrentLinkedQueue<>();
-    int waiting = 40; // Even the longest turn has time for only ten.
+    int waiting = 40;
     Runnable response =
         () -> {
           ran.add("response");
@@ -139,15 +141,38 @@ class HttpLoopTest {
     assertEquals(waiting, List.copyOf(ran).indexOf("handshake"));
   }
 
+  @Test
+  void responsesGetTwiceTheTimeThatTheRestOfTheTurnTook() {
+    long restNanos = 30 * LongWork.SHARE_NANOS;
+    CompletableFuture<Long> respondedNanos = new CompletableFuture<>();
+    Runnable restOfTurn =
+        () -> {
+          spin(restNanos);
+          long ended = System.nanoTime();
+          loop.later(() -> respondedNanos.complete(System.nanoTime() - ended));
+        };
+    loop.context()
+        .runOnContext(
+            _ -> {
+              postSlowTask(() -> loop.later(restOfTurn));
+              IntStream.range(0, 100).forEach(_ -> postSlowTask(() -> {}));
+            });
+    assertTrue(respondedNanos.join() >= 2 * restNanos);
+  }
+
+  private static void spin(long nanos) {
+    long started = System.nanoTime();
+    while (System.nanoTime() - started < nanos) {
+      Thread.onSpinWait();
+    }
+  }
+
   private void postSlowTask(Runnable task) {
     loop.post(
         new LoopTask() {
           @Override
           protected void run() {
-            long started = System.nanoTime();
-            while (System.nanoTime() - started < LongWork.SHARE_NANOS) {
-              Thread.onSpinWait();
-            }
+            spin(LongWork.SHARE_NANOS);
             task.run();
           }
         });
@@ -183,10 +208,7 @@ class HttpLoopTest {
     Queue<String> ran = new ConcurrentLinkedQueue<>();
     Consumer<String> slow =
         item -> {
-          long started = System.nanoTime();
-          while (System.nanoTime() - started < LongWork.SHARE_NANOS) {
-            Thread.onSpinWait();
-          }
+          spin(LongWork.SHARE_NANOS);
           ran.add(item);
         };
     loop.context()

@@ -3,16 +3,16 @@ package io.lockstep.ops.node;
 import io.lockstep.etcd.port.EtcdProtocol;
 import io.lockstep.http.HttpService;
 import io.lockstep.http.StartingService;
+import io.lockstep.http.accept.AcceptGate;
 import io.lockstep.http.locks.KeyRing;
 import io.lockstep.http.server.AccessOptions;
-import io.lockstep.http.server.HandshakeQueue;
-import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
+import io.lockstep.ops.config.OpenFileLimit;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TokenIssuer;
 import io.lockstep.ops.config.ZooKeeperPort;
@@ -28,8 +28,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +40,6 @@ final class ClientPort {
   private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
 
   private static final int LOOPS_MAX = 8;
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**
    * Responses that clients have not read yet may use up to {@code 1 / UNSENT_SHARE} of the heap.
@@ -55,9 +52,9 @@ final class ClientPort {
   private final NodeConfig config;
   private final @Nullable NodeCertificates certificates;
   private final Vertx vertx;
+  private final OpenFileLimit openFiles = OpenFileLimit.ofProcess();
+  private final AcceptGate gate;
   private final StartingService starting;
-  private final NodeClock clock;
-  private final long openedNanos;
   private @Nullable AuditFile audit;
 
   /** Opens the port. {@code waiting} supplies the text that {@code /readyz} shows at first. */
@@ -71,11 +68,11 @@ final class ClientPort {
     this.config = config;
     this.certificates = certificates;
     this.vertx = vertx;
-    this.clock = clock;
-    this.openedNanos = clock.nanoTime();
+    HttpOptions options = httpOptions();
+    this.gate = new AcceptGate(openFiles.socketsMax(), options.loops(), clock::nanoTime);
     this.starting =
         awaitPort(
-            StartingService.listen(vertx, httpOptions(), new EtcdProtocol(), config.id(), waiting));
+            StartingService.listen(vertx, options, gate, new EtcdProtocol(), config.id(), waiting));
   }
 
   /**
@@ -92,7 +89,9 @@ final class ClientPort {
         HttpOptions.listen(config.client().host(), config.client().port())
             .withLoops(loopsFor(Runtime.getRuntime().availableProcessors()))
             .withUnsent(Runtime.getRuntime().maxMemory() / UNSENT_SHARE)
-            .withConnections(clients.connectionsMax(), clients.connectionsPerAddressMax())
+            .withConnections(
+                openFiles.connectionsMax(clients.connectionsMax()),
+                clients.connectionsPerAddressMax())
             .withEtcdProgress(clients.etcdProgressMillis())
             .withOrigins(clients.origins());
     if (certificates == null) {
@@ -104,15 +103,7 @@ final class ClientPort {
         : options.withTls(certificates.node(), forClients);
   }
 
-  /** Only for a member: a node that looks for its cluster may not get to {@link #serve} soon. */
-  void closeIfFleetArrives() {
-    starting.closeIfFleetArrives();
-  }
-
-  /**
-   * Takes the port over for the whole API, and then runs {@code startRaft}. If a fleet has closed
-   * the port, Raft starts first.
-   */
+  /** Takes the port over for the whole API, and then runs {@code startRaft}. */
   HttpService serve(
       Coordinator coordinator,
       NodeMetrics metrics,
@@ -125,6 +116,7 @@ final class ClientPort {
         HttpService.create(
             vertx,
             httpOptions(),
+            gate,
             coordinator,
             members,
             keys,
@@ -133,22 +125,9 @@ final class ClientPort {
             metrics,
             access(checks),
             new EtcdProtocol());
-    if (awaitPort(starting.keepOpen())) {
-      listen(http, coordinator, metrics, checks);
-      awaitPort(starting.close());
-      startRaft.run();
-    } else {
-      LOG.info("{} refuses connections until it has a leader: many clients wait", config.id());
-      startRaft.run();
-      while (http.context().isStarting()
-          && clock.nanoTime() - openedNanos < HandshakeQueue.START_NANOS_MAX) {
-        LockSupport.parkNanos(POLL_NANOS);
-      }
-      listen(http, coordinator, metrics, checks);
-      for (HttpLoop loop : http.loops()) { // A second wait could outlast a liveness probe.
-        loop.context().runOnContext(_ -> loop.handshakes().deferBurstsWhile(() -> false));
-      }
-    }
+    listen(http, coordinator, metrics, checks);
+    awaitPort(starting.close());
+    startRaft.run();
     return http;
   }
 

@@ -117,9 +117,6 @@ final class NodeAssembly {
         new ClusterBootstrap(config, certificates, priority, vertx, directory, transfers);
     watchCertificates(checks);
     ClientPort port = new ClientPort(config, certificates, vertx, clock, bootstrap::waiting);
-    if (certificates != null && directory.identity().hasCluster()) {
-      port.closeIfFleetArrives();
-    }
     // 2. Become a member: join a cluster, or form it together with the other founders.
     service.awaitsCluster(!directory.identity().hasCluster());
     PeerTransport transport = bootstrap.becomeMember();

@@ -35,6 +35,7 @@ public final class TestNodeProcess {
   private Launcher.@Nullable Version release;
   private String address = "127.0.0.1";
   private int zookeeperPort;
+  private int openFilesMax;
   private String zookeeperOption = "--zookeeper";
   private boolean tls;
   private boolean turnsJudgedByTest;
@@ -90,6 +91,12 @@ public final class TestNodeProcess {
 
   public TestNodeProcess environment(String name, String value) {
     environment.put(name, value);
+    return this;
+  }
+
+  /** Call before the start. Sets the hard limit, because the JVM raises the soft one to it. */
+  public TestNodeProcess openFilesAtMost(int count) {
+    openFilesMax = count;
     return this;
   }
 
@@ -170,6 +177,11 @@ public final class TestNodeProcess {
     }
     command.addAll(extraArguments);
     ProcessBuilder builder = release == null ? Launcher.command(command) : release.command(command);
+    if (openFilesMax > 0) {
+      List<String> limited = new ArrayList<>(List.of("prlimit", "--nofile=" + openFilesMax));
+      limited.addAll(builder.command());
+      builder.command(limited);
+    }
     if (host != null) {
       builder.command(host.command(builder.command()));
     }

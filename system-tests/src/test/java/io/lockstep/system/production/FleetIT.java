@@ -140,29 +140,33 @@ class FleetIT {
   }
 
   @Test
-  void startingNodeRefusesAFleetAndThenServesIt(@TempDir Path folder) throws Exception {
+  void startingNodeTakesAFleetSlowlyAndThenServesIt(@TempDir Path folder) throws Exception {
     // The start halts at the audit log until this pipe has a reader.
     Path audit = folder.resolve("audit");
     assertEquals(0, new ProcessBuilder("mkfifo", audit.toString()).start().waitFor());
     first.kill9();
+    long started = System.nanoTime();
     first.argument("--audit", audit.toString()).start();
-    Await.until("the open port", Program.BOUND, () -> accepts(1));
+    Await.until("the open port", Program.BOUND, this::accepts);
     call(connect(first), "GET", "/livez", "");
 
-    if (accepts(200)) {
-      Await.until("the closed port", Program.BOUND, () -> !accepts(1));
-    }
+    long arrived = System.nanoTime();
+    openSockets();
+    call(connect(first), "GET", "/livez", "");
+    long now = System.nanoTime();
+    // It takes 100 at once and then 50 a second, for at most 15 s.
+    assertTrue(
+        Duration.ofNanos(now - arrived).toMillis() >= (NEWCOMERS - 100) * 20
+            || Duration.ofNanos(now - started).toSeconds() >= 15);
 
     open.add(new RandomAccessFile(audit.toFile(), "rw"));
     first.awaitReady(Program.BOUND);
     holders.getFirst().renew(connect(first));
   }
 
-  private boolean accepts(int connections) throws IOException {
+  private boolean accepts() throws IOException {
     try {
-      for (int i = 0; i < connections; i++) {
-        open.add(new Socket(InetAddress.getLoopbackAddress(), first.clientPort));
-      }
+      open.add(new Socket(InetAddress.getLoopbackAddress(), first.clientPort));
       return true;
     } catch (SocketException refused) {
       return false;

@@ -1,0 +1,87 @@
+package io.lockstep.http.accept;
+
+import io.netty.channel.Channel;
+import io.vertx.core.Context;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * What the {@link PortAcceptor}s of a node's client ports share: the limit on sockets, and whether
+ * the node is starting. It takes effect on a Vert.x with an {@link AcceptTransport}. Thread-safe.
+ */
+public final class AcceptGate {
+  /** A longer start must not keep probes waiting, because an orchestrator would kill the node. */
+  static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+
+  private final SocketLimit sockets;
+  private final int loops;
+  private final LongSupplier nanoTime;
+  private final long createdNanos;
+  private volatile BooleanSupplier isStarting = () -> true;
+  private volatile boolean hasStarted;
+
+  /**
+   * Creates the gate of a node that is starting.
+   *
+   * @param socketsMax the file descriptors that all ports together may use for clients
+   * @param loops the event loops that serve each port
+   */
+  public AcceptGate(int socketsMax, int loops, LongSupplier nanoTime) {
+    this.sockets = new SocketLimit(socketsMax);
+    this.loops = loops;
+    this.nanoTime = nanoTime;
+    this.createdNanos = nanoTime.getAsLong();
+  }
+
+  /** Applies this gate to each port that begins to listen on {@code context} from now on. */
+  public void guardPortsOf(Context context) {
+    context.put(AcceptGate.class, this);
+  }
+
+  /** The start ends when {@code condition} first fails. The accepting thread calls it. */
+  public void startsWhile(BooleanSupplier condition) {
+    isStarting = condition;
+  }
+
+  /**
+   * Call on the event loop of a new socket.
+   *
+   * @param afterTurn runs its argument when the loop has served what waits for it now
+   */
+  public static void arrived(Channel socket, Consumer<Runnable> afterTurn) {
+    PortAcceptor acceptor = PortAcceptor.of(socket);
+    if (acceptor != null) {
+      afterTurn.accept(() -> acceptor.endSetup(socket));
+    }
+  }
+
+  /** Call when a socket counts as a connection. From then on no newer socket replaces it. */
+  public static void admitted(Channel socket) {
+    PortAcceptor acceptor = PortAcceptor.of(socket);
+    if (acceptor != null) {
+      acceptor.gate().sockets.admitted(socket);
+    }
+  }
+
+  boolean isStarting() {
+    if (!hasStarted
+        && (nanoTime() - createdNanos >= START_NANOS_MAX || !isStarting.getAsBoolean())) {
+      hasStarted = true;
+    }
+    return !hasStarted;
+  }
+
+  SocketLimit sockets() {
+    return sockets;
+  }
+
+  int loops() {
+    return loops;
+  }
+
+  long nanoTime() {
+    return nanoTime.getAsLong();
+  }
+}

@@ -1,0 +1,86 @@
+package io.lockstep.http.accept;
+
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Counts the sockets of clients from {@code accept} to {@code close}. Near the limit, each new
+ * socket replaces the oldest one that is not admitted, because it is in its handshake or waits for
+ * its refusal. So a full node still answers probes. Thread-safe.
+ */
+final class SocketLimit {
+  private static final int CLOSING_MAX = 128;
+  private static final AttributeKey<Long> NUMBER =
+      AttributeKey.valueOf(SocketLimit.class, "number");
+
+  private final int max;
+
+  /** The rest is for replaced sockets, which stay open until their event loop closes them. */
+  private final int keptMax;
+
+  private final AtomicLong accepted = new AtomicLong();
+  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger closing = new AtomicInteger();
+  private final NavigableMap<Long, Channel> unadmitted = new ConcurrentSkipListMap<>();
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+  SocketLimit(int max) {
+    this.max = max;
+    this.keptMax = max - Math.clamp(max / 8, 1, CLOSING_MAX);
+  }
+
+  /** Runs {@code listener} on any thread each time that a socket closes at the limit. */
+  void onRoom(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** A port asks after each socket, so each further port can exceed the limit by one. */
+  boolean isFull() {
+    return open.get() >= max;
+  }
+
+  /** Counts a new socket until it closes. */
+  void add(Channel socket) {
+    if (open.incrementAndGet() - closing.get() > keptMax) {
+      closeOldest();
+    }
+    long number = accepted.incrementAndGet();
+    socket.attr(NUMBER).set(number);
+    unadmitted.put(number, socket);
+    socket.closeFuture().addListener(_ -> remove(number));
+  }
+
+  void admitted(Channel socket) {
+    unadmitted.remove(socket.attr(NUMBER).get());
+  }
+
+  private void remove(long number) {
+    unadmitted.remove(number);
+    if (open.getAndDecrement() >= max) {
+      listeners.forEach(Runnable::run);
+    }
+  }
+
+  private void closeOldest() {
+    Map.Entry<Long, Channel> oldest = unadmitted.pollFirstEntry();
+    if (oldest == null) {
+      return;
+    }
+    Channel socket = oldest.getValue();
+    closing.incrementAndGet();
+    Runnable close =
+        () -> {
+          closing.decrementAndGet();
+          // This passes the handlers, which would wait until the client has read their last bytes.
+          socket.unsafe().close(socket.voidPromise());
+        };
+    socket.eventLoop().execute(close);
+  }
+}
