@@ -61,6 +61,16 @@ groups:
           summary: "The disk of {{ $labels.instance }} is nearly full: soon it refuses writes"
           runbook: docs/how-to/respond-to-alerts.md#lockstepdisknearlyfull
 
+      # A node without a free descriptor cannot count its files, and reports NaN. Other programs have these metrics too.
+      - alert: LockstepOpenFilesNearLimit
+        expr: (process_files_open_files unless process_files_open_files <= 0.8 * process_files_max_files) and on (namespace, job, instance) lockstep_raft_has_leader
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 80 % of its limit on open files: soon it takes no more clients"
+          runbook: docs/how-to/respond-to-alerts.md#lockstepopenfilesnearlimit
+
       # A quota of 0 means that there is none.
       - alert: LockstepQuotaNearlyReached
         expr: lockstep_state_bytes > 0.8 * (lockstep_state_quota_bytes > 0)

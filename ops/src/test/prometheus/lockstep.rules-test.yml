@@ -15,6 +15,10 @@ tests:
       - { series: 'lockstep_raft_applied_index{job="a", instance="n2"}', values: '0 0+3000x59' }
       - { series: 'lockstep_disk_free_bytes{job="a", instance="n1"}', values: '-1 3000000000x59' }
       - { series: 'lockstep_log_room{job="a", instance="n1"}', values: '0x60' }
+      - { series: 'process_files_open_files{job="a", instance="n1"}', values: '800x60' }
+      - { series: 'process_files_max_files{job="a", instance="n1"}', values: '1000x60' }
+      - { series: 'process_files_open_files{job="other", instance="app"}', values: '999x60' }
+      - { series: 'process_files_max_files{job="other", instance="app"}', values: '1000x60' }
       - { series: 'lockstep_state_bytes{job="a", instance="n1"}', values: '50x60' }
       - { series: 'lockstep_state_quota_bytes{job="a", instance="n1"}', values: '100x60' }
       - { series: 'lockstep_state_bytes{job="b", instance="without-quota"}', values: '50x60' }
@@ -49,6 +53,10 @@ tests:
       - { series: 'lockstep_raft_applied_index{job="a", instance="n2"}', values: '0+1000x60' }
       - { series: 'lockstep_disk_free_bytes{job="a", instance="n1"}', values: '2000000000x60' }
       - { series: 'lockstep_log_room{job="a", instance="n2"}', values: '1x60' }
+      - { series: 'process_files_open_files{job="a", instance="n1"}', values: '801x60' }
+      - { series: 'process_files_max_files{job="a", instance="n1"}', values: '1000x60' }
+      - { series: 'process_files_open_files{job="a", instance="n2"}', values: 'NaN+0x60' }
+      - { series: 'process_files_max_files{job="a", instance="n2"}', values: '1000x60' }
       - { series: 'lockstep_state_bytes{job="a", instance="n1"}', values: '81x60' }
       - { series: 'lockstep_state_quota_bytes{job="a", instance="n1"}', values: '100x60' }
       - { series: 'lockstep_certificate_expires_seconds{job="a", instance="n1"}', values: '86400x60' }
@@ -78,6 +86,8 @@ tests:
           - { labels: '{alertname="LockstepFollowerLags", job="a", instance="n2", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepDiskNearlyFull", job="a", instance="n1", severity="critical"}', value: 1 }
           - { labels: '{alertname="LockstepDiskNearlyFull", job="a", instance="n2", severity="critical"}', value: 1 }
+          - { labels: '{alertname="LockstepOpenFilesNearLimit", job="a", instance="n1", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepOpenFilesNearLimit", job="a", instance="n2", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepQuotaNearlyReached", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepCertificateExpiresSoon", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepSlowDisk", job="a", instance="n1", severity="warning"}', value: 1 }

@@ -16,6 +16,7 @@ import io.lockstep.ops.config.HeapAdvice;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.Libraries;
 import io.lockstep.ops.node.LogQueue;
+import io.lockstep.ops.node.ThreadLimit;
 import io.lockstep.ops.rehearsal.RehearseCommand;
 import io.lockstep.ops.testkit.TemporaryNode;
 import io.lockstep.ops.testkit.TestControl;
@@ -57,6 +58,15 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    try {
+      runAndExit(arguments);
+    } catch (RuntimeException | Error failure) {
+      ThreadLimit.exitIfCauseOf(failure);
+      throw failure;
+    }
+  }
+
+  private static void runAndExit(String[] arguments) {
     if (arguments.length > 0 && arguments[0].equals("up")) {
       List<String> options = List.of(arguments).subList(1, arguments.length);
       UpCommand.ofProcess().ifPresent(up -> System.exit(up.run(options)));
@@ -100,6 +110,7 @@ public final class Main {
     program.setParameterExceptionHandler(new UsageErrors(message -> message));
     program.setExecutionExceptionHandler(
         (failure, line, parsed) -> {
+          ThreadLimit.exitIfCauseOf(failure);
           if (failure instanceof StartupException refused) {
             LogQueue.ofProcess().stop();
             LogQueue.printLast(
@@ -134,6 +145,7 @@ public final class Main {
     try {
       return program.execute(unknown ? new String[] {given.getFirst()} : arguments);
     } catch (OutOfMemoryError tooSmall) {
+      ThreadLimit.exitIfCauseOf(tooSmall);
       err.println(JournalLevel.ofError("lockstep: " + HeapAdvice.afterOutOfMemory()));
       err.flush();
       return ExitCode.OUT_OF_MEMORY.status();

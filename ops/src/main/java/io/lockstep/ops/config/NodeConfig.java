@@ -151,10 +151,10 @@ public record NodeConfig(
     }
 
     /** Opens the log in this folder. */
-    public SegmentStore open(Path log) {
+    public SegmentStore open(Path log, Disk disk) {
       return switch (this) {
-        case CHRONICLE -> new ChronicleSegmentStore(log, Disk.LOCAL);
-        case FILE -> new FileSegmentStore(log, Disk.LOCAL);
+        case CHRONICLE -> new ChronicleSegmentStore(log, disk);
+        case FILE -> new FileSegmentStore(log, disk);
       };
     }
   }

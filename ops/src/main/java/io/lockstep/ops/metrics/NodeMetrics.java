@@ -23,6 +23,7 @@ import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -106,6 +107,7 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
     new JvmThreadMetrics().bindTo(registry);
     new ClassLoaderMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
+    new FileDescriptorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     pauses.bindTo(registry);
     damages = event("lockstep.storage.damages", "Damaged files found at the last start");
@@ -240,9 +242,13 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
     switch (room) {
       case AMPLE -> LOG.info("the disk has room for the log again");
       case RESERVE ->
-          LOG.warn("the disk is full: writes that need more space are refused. Free some space");
+          LOG.warn(
+              "the disk is full: writes that need more space are refused. {}",
+              ErrorMessage.FREE_SPACE);
       case NONE ->
-          LOG.error("the disk is full: all writes wait until there is space. Free some space");
+          LOG.error(
+              "the disk is full: all writes wait until there is space. {}",
+              ErrorMessage.FREE_SPACE);
     }
   }
 

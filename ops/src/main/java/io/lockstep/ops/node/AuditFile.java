@@ -6,7 +6,6 @@ import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -127,8 +126,11 @@ final class AuditFile implements AuditLog {
 
   private void append(List<String> batch) throws IOException {
     try (BufferedWriter out =
-        Files.newBufferedWriter(
-            file, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+        WaitingDisk.INSTANCE.withDescriptors(
+            file,
+            () ->
+                Files.newBufferedWriter(
+                    file, StandardOpenOption.CREATE, StandardOpenOption.APPEND))) {
       for (String line : batch) {
         out.write(line);
         out.write('\n');

@@ -106,8 +106,8 @@ final class JwtVerifier implements TokenVerifier {
   CompletableFuture<?> fetch() {
     CompletableFuture<Boolean> next = new CompletableFuture<>();
     CompletableFuture<?> running = lastFetch.updateAndGet(last -> last.isDone() ? next : last);
-    if (running == next) {
-      Thread.ofPlatform().daemon().name("issuer-keys").start(() -> readKeys(next));
+    if (running == next && !ThreadLimit.tryStart("issuer-keys", () -> readKeys(next))) {
+      next.complete(false);
     }
     return running;
   }

@@ -1,8 +1,10 @@
 package io.lockstep.ops.node;
 
 import io.vertx.core.transport.Transport;
+import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import javax.crypto.Cipher;
 import org.slf4j.LoggerFactory;
 
 /** Initializes the libraries that every node needs, whatever its options are. */
@@ -24,6 +26,18 @@ public final class Libraries {
     T result = work.get();
     initialized.join();
     return result;
+  }
+
+  /**
+   * Makes the JDK read its policy on cryptography. Otherwise the first login would, and if no file
+   * descriptor were free then, all later logins would fail too.
+   */
+  static void readCryptographyPolicy() {
+    try {
+      var _ = Cipher.getMaxAllowedKeyLength("AES");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has AES", e);
+    }
   }
 
   private static void initialize() {

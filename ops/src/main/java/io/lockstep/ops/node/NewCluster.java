@@ -161,7 +161,7 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
       throws IOException {
     var options = JournalOptions.of(directory);
     directory.hardState().save(new HardState(last.term(), null));
-    SegmentStore store = journal.open(directory.log());
+    SegmentStore store = journal.open(directory.log(), Disk.LOCAL);
     try (SegmentedJournal log =
         SegmentedJournal.open(store, options, Runnable::run, System::nanoTime)) {
       log.resetTo(last);

@@ -36,6 +36,7 @@ import io.lockstep.raft.node.ThreadLoop;
 import io.lockstep.raft.peer.PeerTransport;
 import io.lockstep.raft.spi.SnapshotStore;
 import io.lockstep.raft.storage.DataDirectory;
+import io.lockstep.raft.vertx.VertxInternals;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.CoordinatorOptions;
 import io.lockstep.service.CoordinatorParts;
@@ -99,10 +100,10 @@ final class NodeAssembly {
   private Vertx vertx() {
     FileSystemOptions noFiles =
         new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false);
-    return Vertx.builder()
-        .with(new VertxOptions().setFileSystemOptions(noFiles))
-        .withTransport(new CountingTransport(stalls))
-        .build();
+    return VertxInternals.create(
+        new VertxOptions().setFileSystemOptions(noFiles),
+        new CountingTransport(stalls, ThreadLimit::exitIfCauseOf),
+        (threads, _, size) -> ThreadLimit.newPool(threads, size));
   }
 
   private RunningNode assemble(ServiceStatus service) throws StartupException {
@@ -224,6 +225,7 @@ final class NodeAssembly {
     NodeStorage.initialize(config.journal());
     NodeMetrics metrics =
         new NodeMetrics(found -> log.execute(() -> NodeStorage.markDiverged(directory, found)));
+    Libraries.readCryptographyPolicy();
     return new Prepared(metrics, keys.join());
   }
 

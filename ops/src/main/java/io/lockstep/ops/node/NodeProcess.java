@@ -97,6 +97,9 @@ public final class NodeProcess {
    * hook, and the stack trace would follow the line that says why the node ends.
    */
   private void printUncaught(Thread thread, Throwable failure) {
+    if (running == null) {
+      ThreadLimit.exitIfCauseOf(failure);
+    }
     if (running != null || !isExiting()) {
       System.err.print("Exception in thread \"" + thread.getName() + "\" ");
       failure.printStackTrace(System.err);

@@ -16,7 +16,6 @@ import io.lockstep.raft.node.NodeClock;
 import io.lockstep.raft.node.PeerRepairPolicy;
 import io.lockstep.raft.spi.SnapshotStore;
 import io.lockstep.raft.storage.DataDirectory;
-import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.storage.DivergenceFile;
 import io.lockstep.raft.storage.LocalSnapshotDirectory;
 import io.lockstep.raft.storage.SnapshotFiles;
@@ -53,7 +52,10 @@ final class NodeStorage {
         read(
             () ->
                 DataDirectory.open(
-                    config.data(), config.id(), () -> StorageId.generate(random), Disk.LOCAL));
+                    config.data(),
+                    config.id(),
+                    () -> StorageId.generate(random),
+                    WaitingDisk.INSTANCE));
     Optional<DivergenceFile.Found> diverged =
         read(() -> Optional.ofNullable(directory.divergence().load()));
     if (diverged.isPresent()) {
@@ -125,7 +127,7 @@ final class NodeStorage {
     return read(
         () ->
             SegmentedJournal.openRepaired(
-                config.journal().open(directory.log()),
+                config.journal().open(directory.log(), WaitingDisk.INSTANCE),
                 JournalOptions.of(directory).withSegmentBytes(config.segmentMebibytes() << 20),
                 NodeThreads.bulk(),
                 clock::nanoTime,
@@ -138,6 +140,7 @@ final class NodeStorage {
     return read(
         () ->
             SnapshotFiles.open(
-                new LocalSnapshotDirectory(directory.snapshots(), Disk.LOCAL), metrics::damaged));
+                new LocalSnapshotDirectory(directory.snapshots(), WaitingDisk.INSTANCE),
+                metrics::damaged));
   }
 }

@@ -105,9 +105,13 @@ final class NodeThreads {
 
   /**
    * Runs slow disk operations, such as creating the next log segment. Each task gets its own
-   * thread.
+   * thread. At the limit on threads, it runs on the calling one.
    */
   static Executor bulk() {
-    return task -> Thread.ofPlatform().daemon().name("bulk").start(task);
+    return task -> {
+      if (!ThreadLimit.tryStart("bulk", task)) {
+        task.run();
+      }
+    };
   }
 }

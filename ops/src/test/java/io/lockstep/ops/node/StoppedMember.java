@@ -66,7 +66,7 @@ public final class StoppedMember {
       directory.join(directory.identity().join(ClusterId.formedBy(members.values()), members));
       try (SegmentedJournal log =
               SegmentedJournal.open(
-                  journal.open(directory.log()),
+                  journal.open(directory.log(), Disk.LOCAL),
                   JournalOptions.of(directory).withSegmentBytes(12 << 20),
                   Runnable::run,
                   System::nanoTime);

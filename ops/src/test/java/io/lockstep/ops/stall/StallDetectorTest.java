@@ -125,7 +125,7 @@ class StallDetectorTest {
 
   @Test
   void eachTaskAndReadOfAnEventLoopIsATurn() throws Exception {
-    Vertx vertx = Vertx.builder().withTransport(new CountingTransport(detector)).build();
+    Vertx vertx = Vertx.builder().withTransport(new CountingTransport(detector, _ -> {})).build();
     List<Socket> clients = new ArrayList<>();
     try {
       Executor loop = VertxInternals.eventLoop(vertx.getOrCreateContext());

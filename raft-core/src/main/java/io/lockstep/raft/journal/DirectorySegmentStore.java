@@ -4,13 +4,10 @@ import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.storage.Disk;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
 
 /**
  * Keeps each segment in its own directory, whose name is the ten-digit segment number. While a
@@ -47,11 +44,7 @@ public abstract class DirectorySegmentStore implements SegmentStore {
 
   @Override
   public final long[] list() throws IOException {
-    List<Path> unfinished = new ArrayList<>();
-    try (DirectoryStream<Path> children = Files.newDirectoryStream(root, "*" + UNFINISHED)) {
-      children.forEach(unfinished::add);
-    }
-    for (Path directory : unfinished) {
+    for (Path directory : disk.list(root, "*" + UNFINISHED)) {
       deleteWithContents(directory);
     }
     return directories.list();
@@ -127,15 +120,11 @@ public abstract class DirectorySegmentStore implements SegmentStore {
   @Override
   public final void close() {}
 
-  private static void deleteWithContents(Path directory) throws IOException {
+  private void deleteWithContents(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      for (Path file : files) {
-        Files.delete(file);
-      }
-    }
+    disk.empty(directory);
     Files.delete(directory);
   }
 }

@@ -2,15 +2,12 @@ package io.lockstep.raft.journal;
 
 import io.lockstep.raft.storage.Disk;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The segments in the directory of a log, for both kinds of journal. Each segment has its own
@@ -35,21 +32,19 @@ final class SegmentDirectories implements SegmentSource {
 
   @Override
   public long[] list() throws IOException {
-    try (Stream<Path> children = Files.list(root)) {
-      return children
-          .map(child -> child.getFileName().toString())
-          .filter(NAME.asMatchPredicate())
-          .mapToLong(Long::parseLong)
-          .sorted()
-          .toArray();
-    }
+    return disk.list(root, "*").stream()
+        .map(child -> child.getFileName().toString())
+        .filter(NAME.asMatchPredicate())
+        .mapToLong(Long::parseLong)
+        .sorted()
+        .toArray();
   }
 
   @Override
   public Segment open(long number) throws IOException {
     Path directory = path(number);
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, RECORDS)) {
-      for (Path file : files) {
+    try {
+      for (Path file : disk.list(directory, RECORDS)) {
         return new SegmentFile(number, disk.open(file, access));
       }
     } catch (NoSuchFileException e) {

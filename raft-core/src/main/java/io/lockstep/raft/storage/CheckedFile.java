@@ -85,7 +85,7 @@ final class CheckedFile {
       if (Files.size(file) > BYTES_MAX) {
         throw damaged("too long");
       }
-      bytes = Files.readAllBytes(file);
+      bytes = disk.withDescriptors(file, () -> Files.readAllBytes(file));
     } catch (NoSuchFileException e) {
       throw damaged("missing");
     }
@@ -158,7 +158,8 @@ final class CheckedFile {
       if (secret) {
         // An existing file could have other permissions.
         Files.deleteIfExists(next);
-        Files.createFile(next, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+        disk.withDescriptors(
+            next, () -> Files.createFile(next, PosixFilePermissions.asFileAttribute(OWNER_ONLY)));
       }
       disk.writeForced(next, bytes);
       // On a copy-on-write file system the rename needs space too.

@@ -4,12 +4,15 @@ import io.lockstep.raft.spi.NoSpaceException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
@@ -30,9 +33,43 @@ public interface Disk {
   /** {@link #zeroFill} forces the file each time that it has written this many bytes. */
   int ZERO_FILL_FORCE_BYTES = 1 << 20;
 
+  /** An action that opens files. It forces none, and may be repeated after it has failed. */
+  @FunctionalInterface
+  interface Opening<T> {
+    T run() throws IOException;
+  }
+
+  /**
+   * Runs an action that needs file descriptors for {@code path}. The disk of a node repeats it
+   * while the process has none left, so each part of the storage opens its files through this.
+   */
+  default <T> T withDescriptors(Path path, Opening<T> action) throws IOException {
+    return action.run();
+  }
+
   /** Opens a file, as {@link FileChannel#open} does. */
   default FileChannel open(Path path, Set<? extends OpenOption> options) throws IOException {
-    return FileChannel.open(path, options);
+    return withDescriptors(path, () -> FileChannel.open(path, options));
+  }
+
+  /** The entries of {@code directory} whose names match {@code glob}. */
+  default List<Path> list(Path directory, String glob) throws IOException {
+    return withDescriptors(
+        directory,
+        () -> {
+          try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
+            List<Path> found = new ArrayList<>();
+            entries.forEach(found::add);
+            return found;
+          }
+        });
+  }
+
+  /** Deletes the files in {@code directory}. */
+  default void empty(Path directory) throws IOException {
+    for (Path file : list(directory, "*")) {
+      Files.delete(file);
+    }
   }
 
   /** Creates or empties a file and opens it for writing. */
@@ -55,7 +92,9 @@ public interface Disk {
 
   /** The free bytes on the file system of {@code directory}. */
   default long usableBytes(Path directory) throws IOException {
-    return Files.getFileStore(directory).getUsableSpace();
+    // A FileStore would need a descriptor to read the table of mounts. File reports errors as 0.
+    directory.getFileSystem().provider().checkAccess(directory);
+    return directory.toFile().getUsableSpace();
   }
 
   /** Whether the file system of {@code directory} writes each change to new blocks. */
@@ -133,12 +172,17 @@ public interface Disk {
     if (e instanceof NoSpaceException) {
       return e;
     }
-    String message = String.valueOf(e.getMessage());
-    boolean full =
-        message.contains("No space left on device") || message.contains("Disk quota exceeded");
+    boolean full = mentions(e, "No space left on device") || mentions(e, "Disk quota exceeded");
     // The message may be localized, so also check the free space.
     return full || usableBytes(directory) < (64 << 10)
         ? new NoSpaceException("no space for " + directory, e)
         : e;
+  }
+
+  /** Whether the message of {@code failure}, or of one of its causes, contains {@code text}. */
+  static boolean mentions(Throwable failure, String text) {
+    Throwable cause = failure.getCause();
+    return String.valueOf(failure.getMessage()).contains(text)
+        || (cause != null && mentions(cause, text));
   }
 }

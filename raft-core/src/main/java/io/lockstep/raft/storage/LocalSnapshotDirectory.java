@@ -10,7 +10,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /** Keeps snapshots in a directory of the local file system. */
 public final class LocalSnapshotDirectory implements SnapshotDirectory {
@@ -27,9 +26,10 @@ public final class LocalSnapshotDirectory implements SnapshotDirectory {
 
   @Override
   public List<String> names() throws IOException {
-    try (Stream<Path> children = Files.list(root)) {
-      return children.map(child -> child.getFileName().toString()).sorted().toList();
-    }
+    return disk.list(root, "*").stream()
+        .map(file -> file.getFileName().toString())
+        .sorted()
+        .toList();
   }
 
   @Override

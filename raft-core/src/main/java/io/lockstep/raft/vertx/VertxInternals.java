@@ -5,14 +5,30 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.impl.VertxConnection;
+import io.vertx.core.spi.ExecutorServiceFactory;
+import io.vertx.core.spi.transport.Transport;
 
 /** Gives access to the objects of Netty behind those of Vert.x. */
 public final class VertxInternals {
   private VertxInternals() {}
+
+  /** Creates Vert.x with worker pools from {@code pools}, which its public builder cannot do. */
+  public static Vertx create(
+      VertxOptions options, Transport transport, ExecutorServiceFactory pools) {
+    return VertxBootstrap.create()
+        .options(options)
+        .transport(transport)
+        .executorServiceFactory(pools)
+        .init()
+        .vertx();
+  }
 
   /** The handler of a {@code NetSocket} or of a connection with HTTP/1.1. */
   public static ChannelHandlerContext handlerContext(Object connection) {

@@ -133,6 +133,28 @@ class RealDiskTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aSegmentThatLacksAnyOfItsInodesFindsTheDiskFull(DirectoryDisk.Kind kind)
+      throws IOException, InterruptedException {
+    Path mount = Files.createDirectory(directory.resolve("inodes"));
+    String refusal = mountFailure(mount);
+    assumeTrue(refusal == null, "needs the right to mount a tmpfs: " + refusal);
+    try (SegmentStore store = new DirectoryDisk(mount, kind, Disk.LOCAL).open()) {
+      int needed = kind == DirectoryDisk.Kind.CHRONICLE ? 3 : 2;
+      for (int free = 0; free < needed; free++) {
+        assertTrue(succeeds("mount", "-o", "remount,nr_inodes=" + (1 + free), mount.toString()));
+        long number = 1L + free;
+        assertThrows(NoSpaceException.class, () -> store.create(number, 64 << 10, () -> false));
+        assertEquals(List.of(), names(mount));
+      }
+      assertTrue(succeeds("mount", "-o", "remount,nr_inodes=20", mount.toString()));
+      store.create(9, 64 << 10, () -> false).close();
+    } finally {
+      output("umount", "-l", mount.toString());
+    }
+  }
+
   /**
    * On such a file system any write may find the disk full, because each change needs new blocks.
    */

@@ -58,6 +58,12 @@ public final class DiskFaults {
     return strace(node, options)::destroy;
   }
 
+  /** Refuses each second attempt of each thread to open a file, as if no descriptor were free. */
+  static Fault shortOfDescriptors(TestNodeProcess node) throws IOException {
+    String inject = "inject=openat:error=EMFILE:when=1+2";
+    return strace(node, List.of("-e", "trace=openat", "-e", inject))::destroy;
+  }
+
   static Fault failingForce(FaultyCluster cluster) throws Exception {
     TestNodeProcess victim = cluster.some(1, cluster.nodes).getFirst();
     Process strace = strace(victim, "inject=" + FORCES + ":error=EIO");

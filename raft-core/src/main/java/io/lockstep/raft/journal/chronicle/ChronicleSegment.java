@@ -8,20 +8,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import net.openhft.chronicle.bytes.Bytes;
+import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.RollCycles;
 import net.openhft.chronicle.wire.DocumentContext;
 import net.openhft.posix.MAdviseFlag;
 import net.openhft.posix.PosixAPI;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A segment in a Chronicle queue. Chronicle writes through a memory mapping of the queue's file.
@@ -42,6 +42,8 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
    * request.
    */
   private static final int PREFETCH_BYTES = 128 << 10;
+
+  private static final String NOT_CREATED = "Chronicle could not create a queue in ";
 
   private final ChronicleQueue queue;
   private final ExcerptAppender appender;
@@ -74,22 +76,13 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
   static ChronicleSegment create(
       Path directory, long number, int blockBytes, Disk disk, BooleanSupplier awaited)
       throws IOException {
-    ChronicleQueue queue = null;
+    NewQueue created =
+        disk.withDescriptors(directory, () -> createQueue(directory, number, blockBytes, disk));
+    ChronicleQueue queue = created.queue();
+    ExcerptAppender appender = created.appender();
+    int end = created.end();
     FileChannel channel = null;
     try {
-      queue =
-          ChronicleQueue.singleBuilder(directory)
-              .rollCycle(RollCycles.FAST_DAILY)
-              .timeProvider(() -> 0L)
-              .blockSize(blockBytes)
-              .indexCount(indexCount(blockBytes))
-              .indexSpacing(INDEX_SPACING)
-              .build();
-      ExcerptAppender appender = queue.createAppender();
-      // One thread creates the appender and another, the log thread, uses it.
-      appender.singleThreadedCheckDisabled(true);
-      byte[] title = ("lockstep log segment " + number).getBytes(StandardCharsets.US_ASCII);
-      int end = write(appender, title, 0, title.length) + title.length;
       disableReadAhead(appender, blockBytes);
       channel = open(directory, "*.cq4", disk);
       int filled = (end + Disk.ZERO_FILL_BYTES) / Disk.ZERO_FILL_BYTES * Disk.ZERO_FILL_BYTES;
@@ -104,12 +97,49 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
       if (channel != null) {
         channel.close();
       }
+      queue.close();
+      throw e instanceof IOException io ? io : new IOException(NOT_CREATED + directory, e);
+    }
+  }
+
+  /** A queue whose first message ends at the position {@code end}. */
+  private record NewQueue(ChronicleQueue queue, ExcerptAppender appender, int end) {}
+
+  /** Makes Chronicle open all its files. Deletes those of a failed attempt first. */
+  private static NewQueue createQueue(Path directory, long number, int blockBytes, Disk disk)
+      throws IOException {
+    disk.empty(directory);
+    // If Chronicle cannot open its metadata, only a warning has the cause.
+    StringBuilder warnings = new StringBuilder();
+    Jvm.setThreadLocalExceptionHandlers(null, (_, _, thrown) -> addCauses(thrown, warnings), null);
+    ChronicleQueue queue = null;
+    try {
+      queue =
+          ChronicleQueue.singleBuilder(directory)
+              .rollCycle(RollCycles.FAST_DAILY)
+              .timeProvider(() -> 0L)
+              .blockSize(blockBytes)
+              .indexCount(indexCount(blockBytes))
+              .indexSpacing(INDEX_SPACING)
+              .build();
+      ExcerptAppender appender = queue.createAppender();
+      // One thread creates the appender and another, the log thread, uses it.
+      appender.singleThreadedCheckDisabled(true);
+      byte[] title = ("lockstep log segment " + number).getBytes(StandardCharsets.US_ASCII);
+      return new NewQueue(queue, appender, write(appender, title, 0, title.length) + title.length);
+    } catch (Exception | InternalError e) { // Chronicle also throws undeclared IOExceptions.
       if (queue != null) {
         queue.close();
       }
-      throw e instanceof IOException io
-          ? io
-          : new IOException("Chronicle could not create a queue in " + directory, e);
+      throw new IOException(NOT_CREATED + directory + warnings, e);
+    } finally {
+      Jvm.setThreadLocalExceptionHandlers(null, null, null);
+    }
+  }
+
+  private static void addCauses(@Nullable Throwable thrown, StringBuilder text) {
+    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+      text.append(": ").append(cause.getMessage());
     }
   }
 
@@ -153,10 +183,8 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
   }
 
   private static FileChannel open(Path directory, String glob, Disk disk) throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
-      for (Path file : files) {
-        return disk.open(file, EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
-      }
+    for (Path file : disk.list(directory, glob)) {
+      return disk.open(file, EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
     throw new IOException("Chronicle created no file " + glob + " in " + directory);
   }
