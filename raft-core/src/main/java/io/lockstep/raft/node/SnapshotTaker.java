@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * have to apply too many entries, or when the log has too many segments.
  *
  * <p>Each operation of a shared entry counts as an entry. Thousands of quiet clients add many such
- * operations to a small state, and wait for their replay after an outage. That state is quicker to
- * write than to replay, so it gets a snapshot early.
+ * operations, and wait for their replay after an outage. So a state that is small, or quicker to
+ * load than these operations are to replay, gets a snapshot early.
  *
  * <p>A large state also gets a snapshot when the log is quiet, if the replay would add at least
  * half to the time of its load. All members reach that point together, so each waits for another
@@ -305,7 +305,7 @@ final class SnapshotTaker {
 
   private boolean isDueEarly() {
     return sharedOperations * EARLY_DIVISOR >= options.entriesMax()
-        && stateBytes <= SMALL_STATE_BYTES
+        && stateBytes <= Math.max(SMALL_STATE_BYTES, sharedOperations * OPERATION_BYTES)
         && clock.nanoTime() - takenNanos >= EARLY_PAUSE_NANOS;
   }
 

@@ -156,6 +156,20 @@ class NodeSnapshotsTest {
     assertEquals(2, stored().size());
   }
 
+  @Test
+  void aLargeStateGetsAnEarlySnapshotWhenSharedOperationsTakeLongerThanItsLoad() {
+    started(new SnapshotOptions(10_000, 1 << 20, 400, 0, 0, 200));
+    node.state = Bytes.wrap(new byte[5 << 20]);
+    node.operationsPerEntry = 10_000;
+    node.effects(append(1, 1, 1), apply(1, 1));
+    assertEquals(1, stored().size(), "the first snapshot shows the size of the state");
+    node.time.passMillis(10_000);
+    node.effects(append(2, 3, 1), apply(2, 3));
+    assertEquals(1, stored().size());
+    node.effects(append(4, 4, 1), apply(4, 4));
+    assertEquals(2, stored().size());
+  }
+
   /** Otherwise a restart might have to apply any number of entries. */
   @Test
   void aLargeStateIsWrittenAfterTwentyTimesTheEntriesOfAnyWeight() {
