@@ -19,6 +19,11 @@ final class RehearsalLoad {
   private static final int CLIENTS = 24;
   private static final int KEYS = 1_000;
   private static final int PUTS_PER_ROUND = 8;
+  private static final int CONNECTIONS_PER_ROUND = 4;
+
+  /** A closed connection keeps its local port for a minute, so their number needs a limit. */
+  private static final int ROUNDS_WITH_CONNECTIONS = 120;
+
   private static final String VALUE = "rehearsal-".repeat(25);
   private static final String ACQUIRE = "{\"ttl\":\"15s\",\"wait\":\"5s\"}";
   private static final Pattern TOKEN = Pattern.compile("\"token\":([0-9]+)");
@@ -71,6 +76,9 @@ final class RehearsalLoad {
       int round = 0;
       do {
         load.sendRound(round++);
+        if (round <= ROUNDS_WITH_CONNECTIONS) {
+          load.reconnect(port);
+        }
         watcher.skipArrived();
       } while (System.nanoTime() - endNanos < 0);
       return round;
@@ -95,6 +103,15 @@ final class RehearsalLoad {
     if (round % 4 == 0) {
       client.send("PUT", "/v1/kv/rehearsal/watched", "round " + round);
       RehearsalGatewayCalls.use(client, randomKey());
+    }
+  }
+
+  /** Makes the code for new connections hot, because a whole fleet connects after a restart. */
+  private void reconnect(int port) throws IOException {
+    for (int i = 0; i < CONNECTIONS_PER_ROUND; i++) {
+      try (RehearsalClient returning = new RehearsalClient(SocketFactory.getDefault(), port)) {
+        returning.send("POST", "/v1/leases/" + lease + ":renew", "");
+      }
     }
   }
 
