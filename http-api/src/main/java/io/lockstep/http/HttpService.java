@@ -55,7 +55,7 @@ public final class HttpService {
 
   private static final int RADIX = 36;
   private static final int ADMIN_CONNECTIONS_MAX = 100;
-  private static final int ADMIN_SOCKETS_MAX = 128;
+  private static final int ADMIN_SOCKETS_MAX = 192;
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpService.class);
 
@@ -213,7 +213,8 @@ public final class HttpService {
     AdminSocket socket = new AdminSocket(path);
     HttpOptions local = options.forLocalSocket();
     // A separate limit lets an administrator connect even when clients have used up theirs.
-    AcceptGate ownGate = new AcceptGate(ADMIN_SOCKETS_MAX, 1, coordinator.clock()::nanoTime);
+    AcceptGate ownGate =
+        new AcceptGate(ADMIN_SOCKETS_MAX, ADMIN_CONNECTIONS_MAX, 1, coordinator.clock()::nanoTime);
     ownGate.startsWhile(() -> false);
     ClientLimits ownLimit = ClientLimits.of(ownGate, ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_MAX);
     return vertx

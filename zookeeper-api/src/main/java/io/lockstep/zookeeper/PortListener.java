@@ -138,7 +138,7 @@ final class PortListener {
           peer,
           reached
               + " connections are open, in total or from its address. Close some, or raise"
-              + " --connections or --connections-per-address");
+              + " --connections, --connections-per-address or the limit on open files");
       return;
     }
     AcceptGate.admitted(channel);

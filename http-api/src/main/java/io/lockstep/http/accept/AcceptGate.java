@@ -15,21 +15,29 @@ public final class AcceptGate {
   /** A longer start must not keep probes waiting, because an orchestrator would kill the node. */
   static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
+  /** Clients with TLS form their crowd on the event loops, where they wait for handshakes. */
+  static final int HANDSHAKES_OF_CROWD = 100;
+
   private final SocketLimit sockets;
+  private final int connectionsMax;
   private final int loops;
   private final LongSupplier nanoTime;
   private final long createdNanos;
   private volatile BooleanSupplier isStarting = () -> true;
   private volatile boolean hasStarted;
+  private volatile boolean hasCrowd;
 
   /**
    * Creates the gate of a node that is starting.
    *
    * @param socketsMax the file descriptors that all ports together may use for clients
+   * @param connectionsMax how many of them may be admitted. The others are for handshakes and
+   *     refusals
    * @param loops the event loops that serve each port
    */
-  public AcceptGate(int socketsMax, int loops, LongSupplier nanoTime) {
+  public AcceptGate(int socketsMax, int connectionsMax, int loops, LongSupplier nanoTime) {
     this.sockets = new SocketLimit(socketsMax);
+    this.connectionsMax = connectionsMax;
     this.loops = loops;
     this.nanoTime = nanoTime;
     this.createdNanos = nanoTime.getAsLong();
@@ -40,7 +48,7 @@ public final class AcceptGate {
     context.put(AcceptGate.class, this);
   }
 
-  /** The start ends when {@code condition} first fails. The accepting thread calls it. */
+  /** The start ends when {@code condition} first fails. Any thread may call it. */
   public void startsWhile(BooleanSupplier condition) {
     isStarting = condition;
   }
@@ -61,16 +69,29 @@ public final class AcceptGate {
   public static void admitted(Channel socket) {
     PortAcceptor acceptor = PortAcceptor.of(socket);
     if (acceptor != null) {
-      acceptor.gate().sockets.admitted(socket);
+      acceptor.gate().sockets.keep(socket);
     }
   }
 
-  boolean isStarting() {
-    if (!hasStarted
-        && (nanoTime() - createdNanos >= START_NANOS_MAX || !isStarting.getAsBoolean())) {
+  /** The most connections that the sockets suffice for. */
+  public int connectionsMax() {
+    return connectionsMax;
+  }
+
+  /** Whether the ports take no connections, because a crowd would delay the start of the node. */
+  public boolean holdsCrowd() {
+    if (hasStarted || nanoTime() - createdNanos >= START_NANOS_MAX || !isStarting.getAsBoolean()) {
       hasStarted = true;
+      return false;
     }
-    return !hasStarted;
+    if (sockets.unadmitted() > HANDSHAKES_OF_CROWD) {
+      crowdArrived();
+    }
+    return hasCrowd;
+  }
+
+  void crowdArrived() {
+    hasCrowd = true;
   }
 
   SocketLimit sockets() {

@@ -1,11 +1,8 @@
 package io.lockstep.http.accept;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.util.Objects;
@@ -26,26 +23,18 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
   /** The new connections that an event loop takes between two rounds of its other work. */
   static final int SETUPS_PER_LOOP = 64;
 
-  /** A starting node takes this many connections at once, and then one in each interval. */
-  static final int START_BURST = 100;
-
-  static final long START_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  /** A younger connection may come from a client that closes its side and awaits the response. */
-  static final long ABANDONED_MILLIS_MIN = 1_000;
-
-  /** For this long after a pause, the queue of the kernel can have connections that waited. */
-  private static final long STORM_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /** How often a port that holds back a crowd asks whether the node has started. */
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
-  private static final int TCP_ESTABLISHED = 1;
 
   private static final AttributeKey<PortAcceptor> KEY =
       AttributeKey.valueOf(PortAcceptor.class, "own");
   private static final Logger LOG = LoggerFactory.getLogger(PortAcceptor.class);
 
   private final AcceptGate gate;
+  private final KernelQueue queue = new KernelQueue();
 
   /** The sockets whose event loops have not yet finished the work that was older than they. */
   private final Set<Channel> inSetup = ConcurrentHashMap.newKeySet();
@@ -55,17 +44,13 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
 
   private volatile @Nullable Channel port;
   private boolean hasTimer;
-  private long nextDuringStartNanos;
   private long retryNanos;
-  private long stormEndNanos;
   private long nextLogNanos;
 
   PortAcceptor(AcceptGate gate) {
     this.gate = gate;
     long now = gate.nanoTime();
-    this.nextDuringStartNanos = now - START_BURST * START_INTERVAL_NANOS;
     this.retryNanos = now;
-    this.stormEndNanos = now;
     this.nextLogNanos = now;
   }
 
@@ -88,33 +73,18 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     Channel socket = (Channel) accepted;
-    long now = gate.nanoTime();
-    if (now - stormEndNanos < 0 && isAbandoned(socket)) {
+    KernelQueue.Wait wait = queue.waitOf(socket);
+    if (wait == KernelQueue.Wait.ABANDONED) {
       socket.unsafe().closeForcibly();
       return;
+    } else if (wait == KernelQueue.Wait.BEHIND_CROWD) {
+      gate.crowdArrived();
     }
-    nextDuringStartNanos =
-        now
-            + Math.max(nextDuringStartNanos - now, (1 - START_BURST) * START_INTERVAL_NANOS)
-            + START_INTERVAL_NANOS;
     inSetup.add(socket);
-    socket.closeFuture().addListener(_ -> endSetup(socket));
     gate.sockets().add(socket);
+    socket.closeFuture().addListener(_ -> endSetup(socket));
     context.fireChannelRead(socket);
     update();
-  }
-
-  /** Whether the client has given up while it waited. Only the native transport can tell. */
-  private static boolean isAbandoned(Channel socket) {
-    if (!(socket instanceof EpollSocketChannel tcp)) {
-      return false;
-    }
-    try {
-      EpollTcpInfo info = tcp.tcpInfo();
-      return info.state() != TCP_ESTABLISHED && info.lastDataRecv() >= ABANDONED_MILLIS_MIN;
-    } catch (ChannelException unknown) {
-      return false;
-    }
   }
 
   /** The port stays readable after a failed {@code accept}, so it needs a pause. */
@@ -137,9 +107,10 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
     update();
   }
 
-  /** Callable from any thread, also more than once for a socket. */
+  /** Call on the socket's event loop. A second call has no effect. */
   void endSetup(Channel socket) {
     if (inSetup.remove(socket)) {
+      gate.sockets().endSetup(socket);
       wake();
     }
   }
@@ -154,8 +125,7 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
   /** Pauses or resumes the port. */
   private void update() {
     Channel listening = Objects.requireNonNull(port);
-    long now = gate.nanoTime();
-    long waitNanos = Math.max(retryNanos - now, gate.isStarting() ? nextDuringStartNanos - now : 0);
+    long waitNanos = gate.holdsCrowd() ? POLL_NANOS : retryNanos - gate.nanoTime();
     if (waitNanos > 0 && !hasTimer) {
       hasTimer = true;
       var _ = listening.eventLoop().schedule(this::timeIsUp, waitNanos, TimeUnit.NANOSECONDS);
@@ -165,11 +135,7 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
     if (hasRoom) {
       awaitsRoom.set(false);
     }
-    boolean accepts = hasRoom && waitNanos <= 0;
-    if (!accepts || !listening.config().isAutoRead()) {
-      stormEndNanos = now + STORM_NANOS;
-    }
-    listening.config().setAutoRead(accepts);
+    listening.config().setAutoRead(hasRoom && waitNanos <= 0);
   }
 
   private void timeIsUp() {

@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SocketLimit {
   private static final int CLOSING_MAX = 128;
+
+  /** The position of a socket in the order of arrival; null once it is admitted or closed. */
   private static final AttributeKey<Long> NUMBER =
       AttributeKey.valueOf(SocketLimit.class, "number");
 
@@ -33,7 +35,7 @@ final class SocketLimit {
 
   SocketLimit(int max) {
     this.max = max;
-    this.keptMax = max - Math.clamp(max / 8, 1, CLOSING_MAX);
+    this.keptMax = max - Math.clamp(max / 32, 1, CLOSING_MAX);
   }
 
   /** Runs {@code listener} on any thread each time that a socket closes at the limit. */
@@ -46,23 +48,38 @@ final class SocketLimit {
     return open.get() >= max;
   }
 
+  int unadmitted() {
+    return unadmitted.size();
+  }
+
   /** Counts a new socket until it closes. */
   void add(Channel socket) {
-    if (open.incrementAndGet() - closing.get() > keptMax) {
+    open.incrementAndGet();
+    socket.attr(NUMBER).set(accepted.incrementAndGet());
+    socket.closeFuture().addListener(_ -> remove(socket));
+  }
+
+  /** The socket has had its chance to be admitted. Call on its event loop. */
+  void endSetup(Channel socket) {
+    Long number = socket.attr(NUMBER).get();
+    if (number != null && socket.isOpen()) {
+      unadmitted.put(number, socket);
+    }
+    while (open.get() - closing.get() > keptMax && !unadmitted.isEmpty()) {
       closeOldest();
     }
-    long number = accepted.incrementAndGet();
-    socket.attr(NUMBER).set(number);
-    unadmitted.put(number, socket);
-    socket.closeFuture().addListener(_ -> remove(number));
   }
 
-  void admitted(Channel socket) {
-    unadmitted.remove(socket.attr(NUMBER).get());
+  /** No socket replaces this one from now on. Call on its event loop. */
+  void keep(Channel socket) {
+    Long number = socket.attr(NUMBER).getAndSet(null);
+    if (number != null) {
+      unadmitted.remove(number);
+    }
   }
 
-  private void remove(long number) {
-    unadmitted.remove(number);
+  private void remove(Channel socket) {
+    keep(socket);
     if (open.getAndDecrement() >= max) {
       listeners.forEach(Runnable::run);
     }

@@ -223,7 +223,7 @@ public final class RequestDispatcher {
     return Problem.of(
             ProblemCode.TOO_MANY_CONNECTIONS,
             "too many connections are open, in total or from your address: close some, or raise"
-                + " --connections or --connections-per-address")
+                + " --connections, --connections-per-address or the node's limit on open files")
         .with("limit", limit)
         .retryAfter(retryMillis());
   }

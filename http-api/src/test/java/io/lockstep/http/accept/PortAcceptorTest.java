@@ -70,29 +70,46 @@ class PortAcceptorTest {
   }
 
   @Test
-  void startingNodeTakesABurstThenOneInEachIntervalAndAllWhenItHasStarted() throws Exception {
+  void startingNodeServesAnyNumberOfConnectionsThatFormNoQueue() throws Exception {
     starting.set(true);
-    Port port = new Port(gate(1_000), false);
-    port.connect(PortAcceptor.START_BURST + 50);
-    port.assertPausesAt(PortAcceptor.START_BURST);
-    now.addAndGet(3 * PortAcceptor.START_INTERVAL_NANOS);
-    port.assertPausesAt(PortAcceptor.START_BURST + 3);
-    starting.set(false);
-    port.awaitAccepted(PortAcceptor.START_BURST + 50);
-
-    starting.set(true); // A node that has lost its leader does not start again.
-    port.connect(50);
-    port.awaitAccepted(PortAcceptor.START_BURST + 100);
+    AcceptGate gate = gate(1_000);
+    Port port = new Port(gate, false);
+    for (int count = 1; count <= KernelQueue.CROWD + 50; count++) {
+      port.connectAdmitted();
+    }
+    assertFalse(gate.holdsCrowd());
   }
 
   @Test
-  void startThatDoesNotEndDelaysConnectionsForALimitedTime() throws Exception {
+  void startingNodeLeavesACrowdInTheQueueUntilItHasStarted() throws Exception {
+    assumeNativeTransport();
+    starting.set(true);
+    Port port = new Port(gate(1_000), true);
+    port.admitsAll = true;
+    int crowd = WINDOW + KernelQueue.CROWD + 2 * WINDOW;
+    port.connect(crowd);
+    port.assertPausesAt(WINDOW);
+    awaitAge(100);
+
+    port.stopBeingBusy();
+
+    Waiting.until("the crowd is noticed", port.gate::holdsCrowd);
+    port.assertPausesBy(WINDOW + KernelQueue.CROWD + 1);
+    starting.set(false);
+    port.awaitAccepted(crowd);
+    starting.set(true); // A node that has lost its leader does not start again.
+    assertFalse(port.gate.holdsCrowd());
+  }
+
+  @Test
+  void manyHandshakesCloseTheGateOfAStartingNodeForALimitedTime() throws Exception {
     starting.set(true);
     Port port = new Port(gate(1_000), false);
-    port.connect(3 * PortAcceptor.START_BURST);
-    port.assertPausesAt(PortAcceptor.START_BURST);
+    port.connect(300);
+    Waiting.until("the crowd is noticed", port.gate::holdsCrowd);
+    port.assertPausesBy(AcceptGate.HANDSHAKES_OF_CROWD + WINDOW + 1);
     now.set(AcceptGate.START_NANOS_MAX);
-    port.awaitAccepted(3 * PortAcceptor.START_BURST);
+    port.awaitAccepted(300);
   }
 
   @Test
@@ -100,15 +117,11 @@ class PortAcceptorTest {
     AcceptGate gate = gate(40);
     Port first = new Port(gate, false);
     Port second = new Port(gate, false);
-    for (int count = 1; count <= 39; count++) {
-      first.connect(1);
-      first.awaitAccepted(count);
-      AcceptGate.admitted(first.accepted.getLast());
+    for (int i = 0; i < 39; i++) {
+      first.connectAdmitted();
     }
-    second.connect(1);
-    second.assertPausesAt(1);
-    AcceptGate.admitted(second.accepted.getLast());
-    second.connect(2);
+    second.admitsAll = true;
+    second.connect(3);
     second.assertPausesAt(1);
 
     clients.getFirst().close();
@@ -120,44 +133,64 @@ class PortAcceptorTest {
     AcceptGate gate = gate(40);
     Port first = new Port(gate, false);
     Port second = new Port(gate, false);
-    first.connect(35);
-    first.awaitAccepted(35);
-    AcceptGate.admitted(first.accepted.getFirst());
+    first.connectAdmitted();
+    first.admitsAll = false;
+    first.connect(38);
+    first.awaitAccepted(39);
 
     second.connect(1);
 
     assertEquals(-1, clients.get(1).getInputStream().read());
     second.awaitAccepted(1);
-    assertEquals(34, first.accepted.stream().filter(Channel::isOpen).count());
+    assertEquals(38, first.accepted.stream().filter(Channel::isOpen).count());
     second.connect(200);
     second.awaitAccepted(201);
     assertTrue(first.accepted.getFirst().isOpen());
   }
 
   @Test
-  void clientThatGaveUpInTheQueueDoesNotReachTheLoop() throws Exception {
-    assumeTrue(Epoll.isAvailable(), "only the native transport knows the state of a socket");
+  void socketThatHasNotHadItsTurnIsNotReplaced() throws Exception {
+    Port port = new Port(gate(40), true);
+    port.connect(50);
+    port.assertPausesAt(40);
+    assertTrue(port.accepted.stream().allMatch(Channel::isOpen));
+  }
+
+  @Test
+  void onlyAClientThatHasLeftBehindACrowdDoesNotReachTheLoop() throws Exception {
+    assumeNativeTransport();
     Port port = new Port(gate(1_000), true);
-    port.connect(WINDOW + 20);
+    port.connect(WINDOW + 1);
+    Socket halfClosed = clients.getLast();
+    port.connect(KernelQueue.CROWD + 1);
+    Socket impatient = clients.getLast();
+    port.connect(1);
+    Socket patient = clients.getLast();
     port.assertPausesAt(WINDOW);
-    for (Socket impatient : clients.subList(WINDOW, WINDOW + 19)) {
-      impatient.getOutputStream().write('G');
-      impatient.close();
-    }
-    long gaveUp = System.nanoTime();
-    long ageNanos = TimeUnit.MILLISECONDS.toNanos(PortAcceptor.ABANDONED_MILLIS_MIN + 50);
-    Waiting.until("the kernel's clock has moved", () -> System.nanoTime() - gaveUp > ageNanos);
+    halfClosed.shutdownOutput();
+    impatient.getOutputStream().write('G');
+    impatient.close();
+    awaitAge(KernelQueue.ABANDONED_MILLIS_MIN + 50);
 
-    port.finishRound();
+    port.stopBeingBusy();
 
-    Waiting.until(
-        "the patient client is accepted",
-        () -> port.remotePorts.contains(clients.getLast().getLocalPort()));
-    assertEquals(WINDOW + 1, port.accepted.size());
+    Waiting.until("the last is accepted", () -> port.remotePorts.contains(patient.getLocalPort()));
+    assertTrue(port.remotePorts.contains(halfClosed.getLocalPort()));
+    assertFalse(port.remotePorts.contains(impatient.getLocalPort()));
+  }
+
+  private static void assumeNativeTransport() {
+    assumeTrue(Epoll.isAvailable(), "only the native transport knows the age of a connection");
+  }
+
+  /** The kernel measures the age of a connection, and no test can move its clock. */
+  private static void awaitAge(long millis) {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    Waiting.until("the connections are older", () -> System.nanoTime() - end > 0);
   }
 
   private AcceptGate gate(int socketsMax) {
-    AcceptGate gate = new AcceptGate(socketsMax, 1, now::get);
+    AcceptGate gate = new AcceptGate(socketsMax, socketsMax, 1, now::get);
     gate.startsWhile(starting::get);
     return gate;
   }
@@ -167,9 +200,14 @@ class PortAcceptorTest {
     final List<Integer> remotePorts = new CopyOnWriteArrayList<>();
     private final Queue<Runnable> afterRound = new ConcurrentLinkedQueue<>();
     private final int number;
+    final AcceptGate gate;
+    volatile boolean admitsAll;
+    private volatile boolean isBusy;
 
     /** A busy loop ends a round only in {@link #finishRound}. */
     Port(AcceptGate gate, boolean isBusy) {
+      this.gate = gate;
+      this.isBusy = isBusy;
       gate.guardPortsOf(loop);
       Promise<NetServer> listening = Promise.promise();
       loop.runOnContext(
@@ -179,7 +217,10 @@ class PortAcceptorTest {
                   .connectHandler(
                       socket -> {
                         Channel channel = VertxInternals.channel(socket);
-                        AcceptGate.arrived(channel, isBusy ? afterRound::add : Runnable::run);
+                        if (admitsAll) {
+                          AcceptGate.admitted(channel);
+                        }
+                        AcceptGate.arrived(channel, this.isBusy ? afterRound::add : Runnable::run);
                         accepted.add(channel);
                         remotePorts.add(socket.remoteAddress().port());
                       })
@@ -195,23 +236,45 @@ class PortAcceptorTest {
       }
     }
 
-    void finishRound() {
-      for (int left = afterRound.size(); left > 0; left--) {
-        afterRound.remove().run();
-      }
+    void connectAdmitted() throws IOException {
+      admitsAll = true;
+      int count = accepted.size() + 1;
+      connect(1);
+      awaitAccepted(count);
+    }
+
+    void finishRound() throws Exception {
+      Runnable finish =
+          () -> {
+            while (!afterRound.isEmpty()) {
+              afterRound.remove().run();
+            }
+          };
+      VertxInternals.eventLoop(loop).submit(finish).get();
+    }
+
+    void stopBeingBusy() throws Exception {
+      isBusy = false;
+      finishRound();
     }
 
     void awaitAccepted(int count) {
       Waiting.until(count + " connections are accepted", () -> accepted.size() >= count);
     }
 
-    /** The port must reach this count, and must not read its queue afterwards. */
     void assertPausesAt(int count) throws Exception {
       awaitAccepted(count);
+      assertPausesBy(count);
+    }
+
+    /** The port stops reading its queue, and has accepted at most this many connections. */
+    void assertPausesBy(int countMax) throws Exception {
       Channel listening = accepted.getFirst().parent();
-      assertFalse(listening.eventLoop().submit(() -> listening.config().isAutoRead()).get());
+      Waiting.until(
+          "the port pauses",
+          () -> !listening.eventLoop().submit(() -> listening.config().isAutoRead()).get());
       VertxInternals.eventLoop(loop).submit(() -> {}).get();
-      assertEquals(count, accepted.size());
+      assertTrue(accepted.size() <= countMax, accepted.size() + " connections");
     }
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Divides a process's limit on open files between the clients of a node and its own needs. */
 public record OpenFileLimit(long files, int processors) {
   /** The descriptors for files, event loops, members and the admin socket. */
-  private static final int RESERVE = 448;
+  private static final int RESERVE = 384;
 
   private static final int RESERVE_PER_PROCESSOR = 6;
 
@@ -39,13 +39,13 @@ public record OpenFileLimit(long files, int processors) {
 
   /** The most sockets that clients may have, on all ports together. */
   public int socketsMax() {
-    return Math.clamp(Math.max(files - reserve(), files / 8), 1, Integer.MAX_VALUE);
+    return Math.clamp(Math.max(files - reserve(), files / 3), 1, Integer.MAX_VALUE);
   }
 
   /** The most connections that the node serves if {@code --connections} is {@code wanted}. */
   public int connectionsMax(int wanted) {
     int sockets = socketsMax();
-    return Math.min(wanted, sockets - Math.min(PENDING_SOCKETS, sockets / 4));
+    return Math.min(wanted, sockets - Math.min(PENDING_SOCKETS, sockets / 8));
   }
 
   /** Null if the limit suffices for {@code wanted} connections. */

@@ -52,7 +52,6 @@ final class ClientPort {
   private final NodeConfig config;
   private final @Nullable NodeCertificates certificates;
   private final Vertx vertx;
-  private final OpenFileLimit openFiles = OpenFileLimit.ofProcess();
   private final AcceptGate gate;
   private final StartingService starting;
   private @Nullable AuditFile audit;
@@ -69,7 +68,9 @@ final class ClientPort {
     this.certificates = certificates;
     this.vertx = vertx;
     HttpOptions options = httpOptions();
-    this.gate = new AcceptGate(openFiles.socketsMax(), options.loops(), clock::nanoTime);
+    OpenFileLimit files = OpenFileLimit.ofProcess();
+    int connections = files.connectionsMax(config.clients().connectionsMax());
+    this.gate = new AcceptGate(files.socketsMax(), connections, options.loops(), clock::nanoTime);
     this.starting =
         awaitPort(
             StartingService.listen(vertx, options, gate, new EtcdProtocol(), config.id(), waiting));
@@ -89,9 +90,7 @@ final class ClientPort {
         HttpOptions.listen(config.client().host(), config.client().port())
             .withLoops(loopsFor(Runtime.getRuntime().availableProcessors()))
             .withUnsent(Runtime.getRuntime().maxMemory() / UNSENT_SHARE)
-            .withConnections(
-                openFiles.connectionsMax(clients.connectionsMax()),
-                clients.connectionsPerAddressMax())
+            .withConnections(clients.connectionsMax(), clients.connectionsPerAddressMax())
             .withEtcdProgress(clients.etcdProgressMillis())
             .withOrigins(clients.origins());
     if (certificates == null) {
@@ -126,8 +125,14 @@ final class ClientPort {
             access(checks),
             new EtcdProtocol());
     listen(http, coordinator, metrics, checks);
-    awaitPort(starting.close());
+    Future<Void> handedOver = starting.close();
+    // Until then, a client could find the node ready and afterwards starting. But the hand-over
+    // can take a second, for which a crowd must not wait.
+    if (!gate.holdsCrowd()) {
+      awaitPort(handedOver);
+    }
     startRaft.run();
+    awaitPort(handedOver);
     return http;
   }
 

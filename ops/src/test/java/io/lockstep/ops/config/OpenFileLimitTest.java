@@ -13,11 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OpenFileLimitTest {
   @ParameterizedTest
   @CsvSource({
-    "65536, 2, 65076, 20000",
-    "20000, 2, 19540, 19028",
-    "20000, 64, 19168, 18656",
-    "1024, 2, 564, 423",
-    "256, 2, 32, 24",
+    "65536, 2, 65140, 20000",
+    "20000, 2, 19604, 19092",
+    "20000, 64, 19232, 18720",
+    "1024, 2, 628, 550",
+    "256, 2, 85, 75",
     "4, 2, 1, 1"
   })
   void clientsGetWhatTheReserveLeaves(long files, int processors, int sockets, int connections) {
@@ -29,11 +29,11 @@ class OpenFileLimitTest {
   @Test
   void advisedLimitIsTheLowestThatSuffices() {
     assertEquals(
-        new FileShortage(4_096, 20_972, 3_124, 20_000),
+        new FileShortage(4_096, 20_908, 3_238, 20_000),
         new OpenFileLimit(4_096, 2).shortage(20_000));
-    assertEquals(19_999, new OpenFileLimit(20_971, 2).connectionsMax(20_000));
-    assertEquals(20_000, new OpenFileLimit(20_972, 2).connectionsMax(20_000));
-    assertNull(new OpenFileLimit(4_096, 2).shortage(3_124));
+    assertEquals(19_999, new OpenFileLimit(20_907, 2).connectionsMax(20_000));
+    assertEquals(20_000, new OpenFileLimit(20_908, 2).connectionsMax(20_000));
+    assertNull(new OpenFileLimit(4_096, 2).shortage(3_238));
   }
 
   @Test

@@ -140,7 +140,8 @@ class FleetIT {
   }
 
   @Test
-  void startingNodeTakesAFleetSlowlyAndThenServesIt(@TempDir Path folder) throws Exception {
+  void startingNodeLetsAFleetWaitForALimitedTimeAndThenServesIt(@TempDir Path folder)
+      throws Exception {
     // The start halts at the audit log until this pipe has a reader.
     Path audit = folder.resolve("audit");
     assertEquals(0, new ProcessBuilder("mkfifo", audit.toString()).start().waitFor());
@@ -150,14 +151,10 @@ class FleetIT {
     Await.until("the open port", Program.BOUND, this::accepts);
     call(connect(first), "GET", "/livez", "");
 
-    long arrived = System.nanoTime();
     openSockets();
     call(connect(first), "GET", "/livez", "");
-    long now = System.nanoTime();
-    // It takes 100 at once and then 50 a second, for at most 15 s.
-    assertTrue(
-        Duration.ofNanos(now - arrived).toMillis() >= (NEWCOMERS - 100) * 20
-            || Duration.ofNanos(now - started).toSeconds() >= 15);
+    Duration waited = Duration.ofNanos(System.nanoTime() - started);
+    assertTrue(waited.toSeconds() >= 15, "the probe behind the fleet passed after " + waited);
 
     open.add(new RandomAccessFile(audit.toFile(), "rw"));
     first.awaitReady(Program.BOUND);

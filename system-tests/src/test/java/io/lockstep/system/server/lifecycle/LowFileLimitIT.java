@@ -73,7 +73,7 @@ class LowFileLimitIT {
   void logWarnsAtOnceAndStatusOnlyNearTheLimit() throws Exception {
     List<Socket> clients = new ArrayList<>();
     try (LocalCluster cluster = LocalCluster.of(1, folder)) {
-      TestNodeProcess node = cluster.nodes.getFirst().release(LowFileLimitIT::limited);
+      TestNodeProcess node = cluster.nodes.getFirst().openFilesAtMost(FILES);
       cluster.startAll();
       assertTrue(
           node.logText().lines().anyMatch(line -> line.contains("WARN") && line.contains(MESSAGE)),

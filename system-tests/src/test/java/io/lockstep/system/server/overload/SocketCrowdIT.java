@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Await;
+import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
 import io.lockstep.system.harness.Figures;
@@ -112,6 +113,15 @@ class SocketCrowdIT {
     }
     assertEquals(429, status);
     assertTrue(open.size() > OPEN_FILES_MAX / 8, open.size() + " clients");
+  }
+
+  @Test
+  void streamsOfOneSocketAreNotLimitedByDescriptors() throws Exception {
+    RawHttp2Client client = new RawHttp2Client(plainPort);
+    open.add(client);
+    for (int i = 0; i < OPEN_FILES_MAX; i++) {
+      assertEquals(200, client.request("GET", "/v1/watch/a", "Accept: text/event-stream").status());
+    }
   }
 
   private Connection establish() throws IOException {

@@ -1,0 +1,56 @@
+package io.lockstep.http.accept;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells how a connection has waited in the kernel's queue of a port. Those that the port accepted
+ * meanwhile were ahead of it. Only the native transport knows the age of a connection. Owned by the
+ * accepting thread.
+ */
+final class KernelQueue {
+  /** A queue of this length is a crowd. Fewer clients never form one, however often they poll. */
+  static final int CROWD = 256;
+
+  /** A client that has closed its side more recently may still await the response. */
+  static final long ABANDONED_MILLIS_MIN = 1_000;
+
+  private static final int TCP_ESTABLISHED = 1;
+
+  enum Wait {
+    USUAL,
+    BEHIND_CROWD,
+    /** Behind a crowd, and the client has given up. */
+    ABANDONED
+  }
+
+  private final long[] acceptedNanos = new long[CROWD];
+  private long accepted;
+
+  /** Call for each connection that the port accepts. */
+  Wait waitOf(Channel socket) {
+    long now = System.nanoTime();
+    int slot = (int) (accepted % CROWD);
+    long crowdMillis = TimeUnit.NANOSECONDS.toMillis(now - acceptedNanos[slot]);
+    acceptedNanos[slot] = now;
+    if (accepted++ < CROWD || !(socket instanceof EpollSocketChannel tcp)) {
+      return Wait.USUAL;
+    }
+    EpollTcpInfo info;
+    try {
+      info = tcp.tcpInfo();
+    } catch (ChannelException unknown) {
+      return Wait.USUAL;
+    }
+    long silentMillis = info.lastDataRecv();
+    if (silentMillis <= crowdMillis) {
+      return Wait.USUAL;
+    }
+    return info.state() != TCP_ESTABLISHED && silentMillis >= ABANDONED_MILLIS_MIN
+        ? Wait.ABANDONED
+        : Wait.BEHIND_CROWD;
+  }
+}
