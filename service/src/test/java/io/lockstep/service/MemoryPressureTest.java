@@ -343,14 +343,15 @@ class MemoryPressureTest {
     node.arrive(OTHER, new ServiceMessage.Forward(7, id, priority, payload));
   }
 
-  /** The strain is the last byte of a report, which version 0.7.0 neither writes nor reads. */
+  /** A report of version 0.7.0 ends before the strain. Only the open files follow it. */
   @Test
   void reportWithoutAStrainOrWithAnUnknownOneHasNone() {
     byte[] bytes = reportsOfFollower(true, true).getFirst().encode().toArray();
-    MemberReport released = MemberReport.decode(Bytes.wrap(Arrays.copyOf(bytes, bytes.length - 1)));
+    int strain = bytes.length - 2;
+    MemberReport released = MemberReport.decode(Bytes.wrap(Arrays.copyOf(bytes, strain)));
     assertEquals(SnapshotStrain.NONE, released.strain());
     assertTrue(released.stalenessMillis() >= 0);
-    bytes[bytes.length - 1] = 99;
+    bytes[strain] = 99;
     assertEquals(released, MemberReport.decode(Bytes.wrap(bytes)));
   }
 }
