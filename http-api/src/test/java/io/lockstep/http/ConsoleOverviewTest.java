@@ -100,7 +100,8 @@ class ConsoleOverviewTest extends ConsoleTestBase {
     CertificateAuthority brief = TestCertificates.PROD.authority().validFor(Duration.ofHours(84));
     TlsIdentity tls = TestCertificates.load(brief.node("n1", "localhost"));
     HostInfo host =
-        new HostInfo("1.2.3", "", () -> 5 << 20, () -> tls, "eu-1", ClientPorts.NONE, null);
+        new HostInfo(
+            "1.2.3", "", () -> 5 << 20, () -> tls, "eu-1", ClientPorts.NONE, null, () -> 0);
     try (HttpTestNode own = HttpTestNode.lone(OPTIONS, Vertx.vertx(), host)) {
       use(own);
       post("/v1/cluster:configure", "{'leader_zone':'eu-1'}");

@@ -65,7 +65,16 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
       RunSettings settings,
       Witness witness,
       String zone) {
-    host = new HostInfo("", "", () -> -1, () -> null, zone, ClientPorts.NONE, null);
+    host =
+        new HostInfo(
+            "",
+            "",
+            () -> -1,
+            () -> null,
+            zone,
+            ClientPorts.NONE,
+            null,
+            () -> node.hasSmallHeap() ? 16 << 20 : 64 << 20);
     long seed = settings.seed();
     this.bug = bug;
     rules = SystemBug.rules(bug);

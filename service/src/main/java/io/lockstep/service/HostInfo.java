@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the certificate in use; null without TLS
  * @param zone the zone of the machine; empty if it has none
  * @param files null if the limit on open files suffices
+ * @param heapBytes the maximum size of the heap; 0 if unknown
  */
 public record HostInfo(
     String version,
@@ -23,8 +24,9 @@ public record HostInfo(
     Supplier<@Nullable TlsIdentity> tls,
     String zone,
     ClientPorts ports,
-    @Nullable FileShortage files) {
+    @Nullable FileShortage files,
+    LongSupplier heapBytes) {
   /** An instance with no version, unknown disk space, no TLS and no zone. */
   public static final HostInfo NONE =
-      new HostInfo("", "", () -> -1, () -> null, "", ClientPorts.NONE, null);
+      new HostInfo("", "", () -> -1, () -> null, "", ClientPorts.NONE, null, () -> 0);
 }

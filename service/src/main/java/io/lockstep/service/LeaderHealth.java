@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers the leadership if this node keeps writes out of the log for lack of disk space or
- * memory, and a majority of the voters lacks neither. Owned by the service loop.
+ * memory, and a majority of the voters lacks neither. Any leader can run short of memory under a
+ * flood, so for memory the successor also needs a larger heap. Owned by the service loop.
  */
 final class LeaderHealth {
   /** A shorter shortage is not worth a transfer, and the others may be about to report one too. */
@@ -35,7 +36,7 @@ final class LeaderHealth {
   /** Called periodically. */
   void check(RaftStatus status, long nowNanos) {
     TransferCause cause = status.isLeader() ? shortage() : null;
-    NodeId successor = cause == null ? null : successor(status.membership().voters());
+    NodeId successor = cause == null ? null : successor(status.membership().voters(), cause);
     if (cause == null || successor == null) {
       dueNanos = nowNanos + WAIT_NANOS;
     } else if (nowNanos - dueNanos >= 0) {
@@ -51,17 +52,23 @@ final class LeaderHealth {
     return parts.raft().isShortOfMemory() ? TransferCause.MEMORY : null;
   }
 
-  /** The healthy voter with the newest state; null if the healthy voters have no majority. */
-  private @Nullable NodeId successor(List<NodeId> voters) {
+  /** The suitable voter with the newest state; null if the healthy voters have no majority. */
+  private @Nullable NodeId successor(List<NodeId> voters, TransferCause cause) {
+    long heapBytesMin =
+        cause == TransferCause.MEMORY ? parts.host().heapBytes().getAsLong() / 4 * 5 : 0;
+    int healthy = 0;
     Map<NodeId, Long> staleness = new TreeMap<>();
     for (NodeId voter : voters) {
       MemberReports.Known known =
           reports.strainOf(voter) == SnapshotStrain.NONE ? reports.of(voter) : null;
       if (known != null && !known.report().diskShort()) {
-        staleness.put(voter, known.stalenessMillis());
+        healthy++;
+        if (known.report().heapBytes() >= heapBytesMin) {
+          staleness.put(voter, known.stalenessMillis());
+        }
       }
     }
-    return staleness.size() <= voters.size() / 2
+    return healthy <= voters.size() / 2 || staleness.isEmpty()
         ? null
         : Collections.min(staleness.entrySet(), Map.Entry.comparingByValue()).getKey();
   }

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param predecessorMembers the members of a replaced cluster that try to connect to it
  * @param clients null while it starts or stops, and if its version does not report this
  * @param files null if its limit on open files suffices, and if its version does not report this
+ * @param heapBytes the maximum size of its heap; 0 if its version does not report this
  */
 public record MemberReport(
     int levelMax,
@@ -57,7 +58,8 @@ public record MemberReport(
     ClientPorts ports,
     @Nullable ClientLoad clients,
     SnapshotStrain strain,
-    @Nullable FileShortage files) {
+    @Nullable FileShortage files,
+    long heapBytes) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -148,7 +150,8 @@ public record MemberReport(
         host.ports(),
         clients,
         SnapshotStrain.of(parts),
-        host.files());
+        host.files(),
+        host.heapBytes().getAsLong());
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -195,7 +198,7 @@ public record MemberReport(
     if (files != null) {
       files.write(out);
     }
-    return out.toBytes();
+    return out.varint(heapBytes).toBytes();
   }
 
   static MemberReport decode(Bytes bytes) {
@@ -219,7 +222,8 @@ public record MemberReport(
         in.remaining() > 0 ? ClientPorts.read(in) : ClientPorts.NONE,
         in.remaining() > 0 && in.bool() ? ClientLoad.read(in) : null,
         in.remaining() > 0 ? SnapshotStrain.ofCode(in.u8()) : SnapshotStrain.NONE,
-        in.remaining() > 0 && in.bool() ? FileShortage.read(in) : null);
+        in.remaining() > 0 && in.bool() ? FileShortage.read(in) : null,
+        in.remaining() > 0 ? in.varint() : 0);
   }
 
   private static List<PredecessorMember> predecessorMembers(ByteReader in) {

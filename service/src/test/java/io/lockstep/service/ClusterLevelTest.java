@@ -171,6 +171,7 @@ class ClusterLevelTest {
         ClientPorts.NONE,
         null,
         SnapshotStrain.NONE,
-        null);
+        null,
+        0);
   }
 }

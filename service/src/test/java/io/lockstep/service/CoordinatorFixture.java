@@ -65,6 +65,7 @@ final class CoordinatorFixture {
   final Coordinator coordinator;
   Room room = Room.AMPLE;
   boolean shortOfMemory;
+  long heapBytes = 100;
   long forceNanos;
   long term = 1;
   @Nullable NodeId leader = SELF;
@@ -161,7 +162,8 @@ final class CoordinatorFixture {
                 quotaBytes,
                 List::of,
                 () -> null,
-                HostInfo.NONE,
+                new HostInfo(
+                    "", "", () -> -1, () -> null, "", ClientPorts.NONE, null, () -> heapBytes),
                 new IdRules()),
             options);
   }

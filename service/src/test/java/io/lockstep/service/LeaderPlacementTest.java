@@ -58,7 +58,8 @@ class LeaderPlacementTest {
             ClientPorts.NONE,
             null,
             strain,
-            null),
+            null,
+            0),
         age,
         0);
   }

@@ -75,7 +75,8 @@ class MemberReportsTest {
         ClientPorts.NONE,
         null,
         SnapshotStrain.NONE,
-        null);
+        null,
+        0);
   }
 
   private void arrive(MemberReport report) {
@@ -121,7 +122,8 @@ class MemberReportsTest {
         ClientPorts.NONE,
         new ClientLoad(300, 2, 1),
         SnapshotStrain.LOADING,
-        files);
+        files,
+        0);
   }
 
   @Test

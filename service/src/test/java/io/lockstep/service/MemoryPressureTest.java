@@ -252,6 +252,7 @@ class MemoryPressureTest {
   @ParameterizedTest
   @CsvSource({"Sbfff, n3 MEMORY", "SDfff, n3 MEMORY", "DSfff, n3 DISK_FULL"})
   void sickLeaderTransfersToAHealthyVoterAfterASecond(String states, String transfer) {
+    node.heapBytes = 80;
     node.membership = new Membership(ids("12345"));
     node.coordinator.start();
     node.time.advance(3_000);
@@ -265,6 +266,7 @@ class MemoryPressureTest {
   /** A transfer to a paused voter would stop all writes, also renewals, for an election timeout. */
   @Test
   void sickLeaderPassesOverAVoterWhoseReportsHaveJustStopped() {
+    node.heapBytes = 80;
     node.membership = THREE;
     node.coordinator.start();
     setMembers("fff");
@@ -277,11 +279,23 @@ class MemoryPressureTest {
   @ParameterizedTest
   @ValueSource(strings = {"SSf", "S-f", "Sbf", "ffS", "DDf"})
   void leaderStaysIfAnotherWouldNotEndTheWait(String states) {
+    node.heapBytes = 80;
     node.membership = THREE;
     node.coordinator.start();
     setMembers(states);
     node.time.advance(4_000);
     assertEquals(List.of(), node.transfers);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Sff, 84, 0", "Sff, 100, 0", "Sff, 400, 0", "Dff, 400, 1"})
+  void shortageOfMemoryMovesTheLeadershipOnlyToALargerHeap(String states, long own, int transfers) {
+    node.heapBytes = own;
+    node.membership = THREE;
+    node.coordinator.start();
+    setMembers(states);
+    node.time.advance(4_000);
+    assertEquals(transfers, node.transfers.size());
   }
 
   @Test
@@ -343,15 +357,15 @@ class MemoryPressureTest {
     node.arrive(OTHER, new ServiceMessage.Forward(7, id, priority, payload));
   }
 
-  /** A report of version 0.7.0 ends before the strain. Only the open files follow it. */
+  /** A report of version 0.7.0 ends before the strain. The open files and the heap follow it. */
   @Test
   void reportWithoutAStrainOrWithAnUnknownOneHasNone() {
     byte[] bytes = reportsOfFollower(true, true).getFirst().encode().toArray();
-    int strain = bytes.length - 2;
+    int strain = bytes.length - 3;
     MemberReport released = MemberReport.decode(Bytes.wrap(Arrays.copyOf(bytes, strain)));
     assertEquals(SnapshotStrain.NONE, released.strain());
     assertTrue(released.stalenessMillis() >= 0);
     bytes[strain] = 99;
-    assertEquals(released, MemberReport.decode(Bytes.wrap(bytes)));
+    assertEquals(released, MemberReport.decode(Bytes.wrap(Arrays.copyOf(bytes, strain + 1))));
   }
 }

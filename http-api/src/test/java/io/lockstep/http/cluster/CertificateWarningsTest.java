@@ -60,7 +60,8 @@ class CertificateWarningsTest {
         ClientPorts.NONE,
         null,
         SnapshotStrain.NONE,
-        null);
+        null,
+        0);
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

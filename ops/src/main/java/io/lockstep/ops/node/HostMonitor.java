@@ -61,6 +61,13 @@ final class HostMonitor {
   HostInfo facts(Supplier<@Nullable TlsIdentity> tls, ClientPorts ports, int connections) {
     FileShortage files = OpenFileLimit.ofProcess().shortage(connections);
     return new HostInfo(
-        Build.version(), Build.commit(), this::diskFreeBytes, tls, zone, ports, files);
+        Build.version(),
+        Build.commit(),
+        this::diskFreeBytes,
+        tls,
+        zone,
+        ports,
+        files,
+        Runtime.getRuntime()::maxMemory);
   }
 }
