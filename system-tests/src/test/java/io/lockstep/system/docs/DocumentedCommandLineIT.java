@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs {@code bin/lockstep up} and the {@code bash} blocks of the README and the docs, each page in
- * one shell, and compares their output with the page. Also runs the README's Java and Python.
+ * one shell, and compares their output with the page. Also runs the README's Java example.
  */
 @Isolated("it says how soon three nodes are ready")
 class DocumentedCommandLineIT {
@@ -88,7 +88,6 @@ class DocumentedCommandLineIT {
       long millis = (System.nanoTime() - started) / 1_000_000;
       assertTrue(up.isAlive(), () -> read(upLog));
       runJavaOfReadme(directory, base);
-      runPythonOfReadme(directory, base);
       for (Path page : pages) {
         runPage(page, Files.createTempDirectory(directory, "page"), base, data);
       }
@@ -142,16 +141,6 @@ class DocumentedCommandLineIT {
     assertEquals(
         0,
         run(directory, base, java, "-XX:TieredStopAtLevel=1", "-cp", libraries, source.toString()),
-        () -> read(directory.resolve("output")));
-    assertJobIsDoneAndReset(base);
-  }
-
-  private static void runPythonOfReadme(Path directory, int base) throws Exception {
-    Tools.require("python3", "python3");
-    String path = "PYTHONPATH=" + ROOT.resolve("clients/python/src");
-    assertEquals(
-        0,
-        run(directory, base, "env", path, "python3", "-B", "-c", blockOfReadme("python")),
         () -> read(directory.resolve("output")));
     assertJobIsDoneAndReset(base);
   }

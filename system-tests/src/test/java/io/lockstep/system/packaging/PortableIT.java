@@ -55,8 +55,9 @@ class PortableIT {
         """
         rm tools/uname; printf '#!/bin/sh\\necho Darwin' > tools/uname; chmod +x tools/uname
         ln -s /bin/bash /usr/bin/curl /usr/bin/python3 tools
-        mkdir -p copy/{packaging,server-jar/target,clients/{python,cli/target}}; cd copy
-        for file in bin pom.xml README.md packaging/try-readme clients/{python/src,cli/target/lib}
+        mkdir -p copy/{docs,packaging,server-jar/target,clients/{python,cli/target}}; cd copy
+        for file in bin pom.xml {.,docs}/README.md packaging/try-readme clients/python/src \\
+          clients/cli/target/lib
         do cp -r "$TOP/$file" "$file"; done
         cp "$JAR" server-jar/target
         LOCKSTEP_JAVA_OPTS+=' -Dos.name=Darwin' sh packaging/try-readme "$PORT" 2>&1
