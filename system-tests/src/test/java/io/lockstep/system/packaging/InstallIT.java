@@ -236,6 +236,37 @@ class InstallIT {
     assertFalse(bill.contains("junit"), "the bill lists a library of the tests");
   }
 
+  @Test
+  void billOfMaterialsIdentifiesThePartsThatAreNotJars() throws Exception {
+    String java = user.run("source \"$SERVER/runtime/release\" && echo \"$JAVA_VERSION\"").strip();
+    String readGo = "/opt/lockstep-tests/go-1.26/bin/go version \"$SERVER/bin/lockstep-run\"";
+    String go = user.run(readGo).strip().replaceFirst(".*: go([\\d.]+).*", "$1");
+    String uplot =
+        Checkout.read("http-api/src/main/resources/io/lockstep/http/docs/console/lib/uplot.js")
+            .replaceFirst("(?s).*?uPlot \\(v([\\d.]+)\\).*", "$1");
+    Path bill = release.dist().resolve("lockstep-" + VERSION + ".cdx.json");
+    List<String> identifiers =
+        new ObjectMapper()
+            .readTree(bill.toFile())
+            .path("components")
+            .valueStream()
+            .map(part -> (part.path("purl").asText() + " " + part.path("cpe").asText()).strip())
+            .filter(line -> !line.startsWith("pkg:maven/"))
+            .sorted()
+            .toList();
+
+    assertLinesMatch(
+        List.of(
+            "pkg:generic/lockstep-run@" + VERSION,
+            "pkg:generic/oracle/openjdk@%s cpe:2.3:a:oracle:openjdk:%1$s:*:*:*:*:*:*:*"
+                .formatted(java),
+            "pkg:golang/stdlib@%s cpe:2.3:a:golang:go:%1$s:-:*:*:*:*:*:*".formatted(go),
+            "pkg:npm/htm@[\\d.]+",
+            "pkg:npm/preact@[\\d.]+",
+            "pkg:npm/uplot@" + uplot),
+        identifiers);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "lockstep-bom,",
