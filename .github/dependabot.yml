@@ -12,6 +12,21 @@ updates:
       # Later versions of these two need Maven 3.9.
       - dependency-name: io.github.ascopes:protobuf-maven-plugin
       - dependency-name: org.codehaus.mojo:flatten-maven-plugin
+  - package-ecosystem: npm
+    directories: [/clients/node, /system-tests/src/test/resources/generated-clients]
+    schedule:
+      interval: monthly
+    groups:
+      minor-and-patch:
+        update-types: [minor, patch]
+    ignore:
+      # The types are those of the oldest Node that the client supports.
+      - dependency-name: '@types/node'
+        update-types: ['version-update:semver-major']
+  - package-ecosystem: docker
+    directory: /examples/docker
+    schedule:
+      interval: monthly
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/tools]
     schedule:
