@@ -243,6 +243,28 @@
 
   <profiles>
     <profile>
+      <!-- For the nodes that the clients' test libraries start. TestJvmOptions covers the others. -->
+      <id>node-assertions</id>
+      <activation>
+        <property>
+          <name>!env.LOCKSTEP_JAVA_OPTS</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <LOCKSTEP_JAVA_OPTS>-ea:io.lockstep...</LOCKSTEP_JAVA_OPTS>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>release</id>
       <dependencies>
         <!-- Only for the order of the modules: AssembledRelease, FlinkIT and SparkIT need the parts of dist/. -->

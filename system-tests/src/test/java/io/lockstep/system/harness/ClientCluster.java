@@ -45,7 +45,8 @@ public final class ClientCluster implements Cluster {
       node.ignoreInheritedOptions()
           .argument("--quota-mib", "16")
           .environment("LOCKSTEP_HEAP", "256m")
-          .environment("LOCKSTEP_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+          .environment(
+              "LOCKSTEP_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + TestJvmOptions.ASSERTIONS);
       if (tls) {
         node.at("127.0.0.1", folder.resolve(node.id));
       }

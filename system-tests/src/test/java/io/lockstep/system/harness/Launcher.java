@@ -30,7 +30,7 @@ public final class Launcher {
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     Map<String, String> environment = builder.environment();
-    environment.putIfAbsent("LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT);
+    TestJvmOptions.addTo(environment);
     environment.putIfAbsent(Stalls.VARIABLE, Stalls.THRESHOLD);
     return builder;
   }

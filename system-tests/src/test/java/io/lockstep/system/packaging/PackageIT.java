@@ -227,7 +227,7 @@ class PackageIT {
     List<String> command = new ArrayList<>(List.of("bash", "-c", script, "bash"));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().putIfAbsent("LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT);
+    TestJvmOptions.addTo(builder.environment());
     builder.environment().putIfAbsent(Stalls.VARIABLE, Stalls.THRESHOLD);
     return builder;
   }

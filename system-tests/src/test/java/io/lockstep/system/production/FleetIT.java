@@ -62,7 +62,9 @@ class FleetIT {
       ProcessCertificates.issue(certificates, node.id, "127.0.0.1", "localhost");
       // One event loop serves all clients, so their order is known.
       node.at("127.0.0.1", certificates)
-          .environment("LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT + " -XX:ActiveProcessorCount=2");
+          .environment(
+              "LOCKSTEP_JAVA_OPTS",
+              TestJvmOptions.WITHOUT_ASSERTIONS + " -XX:ActiveProcessorCount=2");
     }
     cluster.startAll();
     first = cluster.nodes.getFirst();

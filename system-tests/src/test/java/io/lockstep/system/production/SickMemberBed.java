@@ -68,7 +68,7 @@ final class SickMemberBed implements AutoCloseable {
   private static void setHeap(TestNodeProcess node, int mebibytes) {
     node.environment(
         "LOCKSTEP_JAVA_OPTS",
-        TestJvmOptions.TEXT
+        TestJvmOptions.WITHOUT_ASSERTIONS
             .replaceFirst("-Xmx\\S+ -Xms\\S+", "-Xmx" + mebibytes + "m -Xms256m")
             .replace(" -XX:TieredStopAtLevel=1", ""));
   }

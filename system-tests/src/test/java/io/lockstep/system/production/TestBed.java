@@ -85,7 +85,7 @@ final class TestBed implements AutoCloseable {
         .withZooKeeper()
         .environment(
             "LOCKSTEP_JAVA_OPTS",
-            TestJvmOptions.TEXT.replaceFirst("-Xmx\\S+ -Xms\\S+", "-Xmx1g -Xms256m"))
+            TestJvmOptions.WITHOUT_ASSERTIONS.replaceFirst("-Xmx\\S+ -Xms\\S+", "-Xmx1g -Xms256m"))
         .environment("LOCKSTEP_SEGMENT_MIB", "64");
     disks.add(node);
     links.add(cluster.hosts().host(node));

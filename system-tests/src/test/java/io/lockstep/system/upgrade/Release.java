@@ -140,6 +140,8 @@ public enum Release implements Launcher.Version {
     command.addAll(JVM_OPTIONS);
     command.addAll(List.of("-cp", classPath, "io.lockstep.ops.Main"));
     command.addAll(arguments);
-    return new ProcessBuilder(command).redirectErrorStream(true);
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().remove("LOCKSTEP_JAVA_OPTS"); // Only the launcher applies it.
+    return builder;
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.TestJvmOptions;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
@@ -66,7 +67,11 @@ class ExitOutputIT {
     return cluster
         .nodes
         .getFirst()
-        .environment("LOCKSTEP_JAVA_OPTS", FailingThreadAgent.option(directory.resolve("failed")));
+        .environment(
+            "LOCKSTEP_JAVA_OPTS",
+            TestJvmOptions.ASSERTIONS
+                + " "
+                + FailingThreadAgent.option(directory.resolve("failed")));
   }
 
   private String outputAfterFailure(TestNodeProcess node) throws IOException {

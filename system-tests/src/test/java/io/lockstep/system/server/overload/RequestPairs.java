@@ -24,7 +24,9 @@ final class RequestPairs {
   /** Starts a cluster that has a copy of {@code original}, with room for the watches and shapes. */
   RequestPairs(CheckedCluster cluster, FullState original) throws IOException {
     this.cluster = cluster;
-    node = cluster.founder.environment("LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT + " -Xmx2g");
+    node =
+        cluster.founder.environment(
+            "LOCKSTEP_JAVA_OPTS", TestJvmOptions.WITHOUT_ASSERTIONS + " -Xmx2g");
     cluster.local.startAll();
     state = new FullState(original, node);
     state.one(Variant.of("POST", "/v1/cluster/limits", "{\"quota_bytes\":\"1GiB\"}"));
