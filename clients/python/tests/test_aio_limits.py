@@ -82,12 +82,19 @@ class NoThreadsTest(AioTestCase):
         self.assertTrue(doubted.is_set())
 
     async def test_release_does_not_block_the_loop(self):
-        grant, self.proxy.refuse = await self.aio.lock(self.name, ttl=TTL), ":release"
+        def hold_release_until_the_loop_runs(line):
+            if ":release" in line:
+                has_run = threading.Event()
+                loop.call_soon_threadsafe(has_run.set)
+                loop_has_run.add(has_run.wait(BOUND))
+
+        loop, loop_has_run = asyncio.get_running_loop(), set()
+        grant = await self.aio.lock(self.name, ttl=TTL)
+        self.proxy.intercept = hold_release_until_the_loop_runs
         with no_threads():
-            release = asyncio.create_task(grant.release())
-            await until(lambda: self.proxy.count(":release"))
-            self.proxy.refuse = None
-            await release
+            await grant.release()
+        self.assertEqual({True}, loop_has_run, "the loop must run while the release is in flight")
+        self.assertIs(GrantState.RELEASED, grant.state)
 
     async def test_campaign_and_worker_wait_for_threads(self):
         async def work(grant):
