@@ -76,9 +76,9 @@ final class JobJson {
       health.missed(dueTimesChecked(runs)).forEach(due -> json.value(times.text(due)));
       json.endArray();
     }
-    JobSchedule rival = health.rival();
-    if (rival != null) {
-      writeSchedule(json.name("other_schedule"), rival);
+    JobSchedule other = health.conflictingSchedule();
+    if (other != null) {
+      writeSchedule(json.name("other_schedule"), other);
     }
   }
 

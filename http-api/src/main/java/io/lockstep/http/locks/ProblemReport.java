@@ -110,14 +110,14 @@ final class ProblemReport {
                       name, text(overrun.durationMillis(now) / 1_000 * 1_000), overrun.refused()));
     }
     JobCalendar calendar = job.calendar();
-    JobSchedule rival = health.rival();
-    if (calendar != null && rival != null) {
+    JobSchedule other = health.conflictingSchedule();
+    if (calendar != null && other != null) {
       add(
           LockProblem.CONFLICTING,
           job,
           () ->
               "Conflicting: the hosts of the job %s state both %s and %s"
-                  .formatted(name, text(calendar.schedule()), text(rival)));
+                  .formatted(name, text(calendar.schedule()), text(other)));
     }
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the reports say about a job at one time. A paused job has no problem. */
 public final class JobHealth {
-  /** A run without a schedule or an interval may refuse one later start. */
+  /** Without a schedule or an interval, a run must refuse this many starts to count as hung. */
   private static final int LATER_STARTS_OF_HANG = 2;
 
   /** Without a good run to compare with, a run may last this long. */
@@ -31,13 +31,13 @@ public final class JobHealth {
 
   private static final long FIRST_SCHEDULED_RUN_MILLIS = 24 * 3_600_000;
 
-  /** Two schedules that agree on this many due times are spellings of one. */
+  /** Two schedules count as equal if they agree on this many due times. */
   private static final int DUE_TIMES_COMPARED = 10;
 
   /** Local dates are at most this far ahead of UTC. */
   private static final long OFFSET_MILLIS_MAX = 14 * 3_600_000;
 
-  /** A conflict of schedules ends when one has stood for this long, and for two due times. */
+  /** A conflict ends when the schedule has not changed for this long, and for two due times. */
   private static final long CONFLICT_MILLIS = 25 * 3_600_000;
 
   private final Job job;
@@ -57,12 +57,12 @@ public final class JobHealth {
     this.now = now;
     this.calendar = job.calendar();
     this.times = calendar == null ? null : Timetable.of(calendar.schedule());
-    Run latest = job.latestEnded(this::hasCome);
+    Run latest = job.latestEnded(this::isTimeReached);
     Run failure = latest != null && job.isGood(latest) ? overlappedFailure() : null;
     this.latestEnded = failure == null ? latest : failure;
   }
 
-  /** The last failure that a later good run has overlapped, and that no other one has cleared. */
+  /** The last failed run during which a good run began, unless another good run has cleared it. */
   private @Nullable Run overlappedFailure() {
     List<Run> good = new ArrayList<>();
     for (Run run : job.runs().reversed()) {
@@ -81,7 +81,7 @@ public final class JobHealth {
 
   private boolean clears(Run good, Run failure) {
     return !beganDuring(good, failure)
-        && (!good.isForEarlierTimeThan(failure) || !hasCome(failure));
+        && (!good.isForEarlierTimeThan(failure) || !isTimeReached(failure));
   }
 
   /** An end in the future comes from a leader whose clock was ahead, and proves no overlap. */
@@ -91,7 +91,7 @@ public final class JobHealth {
         && ended.endMillis() <= now + Timetable.EARLY_MILLIS;
   }
 
-  private boolean hasCome(Run run) {
+  private boolean isTimeReached(Run run) {
     long due = run.start().dueMillis();
     if (due > 0) {
       return due <= now + Timetable.EARLY_MILLIS;
@@ -133,7 +133,7 @@ public final class JobHealth {
                   span -> missesInterval(span.afterMillis(), Math.min(now, span.beforeMillis())));
     }
     long due = lastExpected();
-    return due > expectedAfter() && !hasBegun(due, now + Timetable.EARLY_MILLIS + 1);
+    return due > scheduleSinceMillis() && !hasRunFor(due, now + Timetable.EARLY_MILLIS + 1);
   }
 
   private boolean missesInterval(long after, long before) {
@@ -165,8 +165,8 @@ public final class JobHealth {
     return 0;
   }
 
-  /** Due times before the schedule was stated are not missed. */
-  private long expectedAfter() {
+  /** Due times before a client stated the schedule do not count as missed. */
+  private long scheduleSinceMillis() {
     return calendar == null ? 0 : calendar.sinceMillis();
   }
 
@@ -174,12 +174,12 @@ public final class JobHealth {
   public List<Long> missed(int count) {
     List<Long> missed = new ArrayList<>();
     if (times != null) {
-      long after = Math.max(expectedAfter(), oldestRemembered());
+      long after = Math.max(scheduleSinceMillis(), oldestRecordedMillis());
       long due = lastExpected();
       long following = times.next(due);
       for (int i = 0; i < count && due > after; i++) {
-        // Before a pause, the loop may have passed over due times.
-        if (!hasBegun(due, due > job.pausedUntilMillis() ? following : times.next(due))) {
+        // The loop skips paused due times, so `following` may not be the next one.
+        if (!hasRunFor(due, due > job.pausedUntilMillis() ? following : times.next(due))) {
           missed.add(due);
         }
         following = due;
@@ -189,8 +189,8 @@ public final class JobHealth {
     return missed;
   }
 
-  /** A full list may have dropped the runs for earlier times. */
-  private long oldestRemembered() {
+  /** A full list of runs may have dropped those before this time; 0 if the list is not full. */
+  private long oldestRecordedMillis() {
     return job.runs().size() < Job.RUNS_MAX
         ? 0
         : job.runs().stream()
@@ -201,7 +201,7 @@ public final class JobHealth {
   }
 
   /** Whether a run has begun for a time from {@code due} to before {@code end}. */
-  private boolean hasBegun(long due, long end) {
+  private boolean hasRunFor(long due, long end) {
     for (Run run : job.runs()) {
       if (!run.isByHand() && timeOf(run) >= due && timeOf(run) < end) {
         return true;
@@ -210,7 +210,7 @@ public final class JobHealth {
     return periods.has(DueTimes.periodOf(due));
   }
 
-  /** The time for which a run has begun. One without a schedule may have been early. */
+  /** The due time of a run, or else its start plus the time by which a client may be early. */
   private static long timeOf(Run run) {
     long due = run.start().dueMillis();
     return due > 0 ? due : run.startMillis() + Timetable.EARLY_MILLIS;
@@ -235,7 +235,8 @@ public final class JobHealth {
       isTooLong = run.durationMillis(now) > job.everyMillis();
     } else {
       isTooLong =
-          run.laterStarts() >= LATER_STARTS_OF_HANG && run.durationMillis(now) > usualMillisMax();
+          run.laterStarts() >= LATER_STARTS_OF_HANG
+              && run.durationMillis(now) > unscheduledMillisMax();
     }
     return isTooLong ? run : null;
   }
@@ -249,7 +250,7 @@ public final class JobHealth {
         .orElse(FIRST_SCHEDULED_RUN_MILLIS);
   }
 
-  private long usualMillisMax() {
+  private long unscheduledMillisMax() {
     return job.runs().stream()
         .filter(job::isGood)
         .mapToLong(run -> 2 * run.durationMillis(now))
@@ -257,19 +258,20 @@ public final class JobHealth {
         .orElse(FIRST_RUN_MILLIS);
   }
 
-  /** The other schedule, if hosts keep stating two. */
-  public @Nullable JobSchedule rival() {
-    if (isPaused() || calendar == null || times == null || calendar.rival() == null) {
+  /** The other schedule if hosts keep alternating between two; otherwise null. */
+  public @Nullable JobSchedule conflictingSchedule() {
+    if (isPaused() || calendar == null || times == null || calendar.conflictingSchedule() == null) {
       return null;
     }
     long since = calendar.sinceMillis();
     return now < Math.max(since + CONFLICT_MILLIS, times.next(times.next(since)))
-            && differ(times, Timetable.of(calendar.rival()), since)
-        ? calendar.rival()
+            && haveDifferentDueTimes(times, Timetable.of(calendar.conflictingSchedule()), since)
+        ? calendar.conflictingSchedule()
         : null;
   }
 
-  private static boolean differ(Timetable one, @Nullable Timetable other, long since) {
+  private static boolean haveDifferentDueTimes(
+      Timetable one, @Nullable Timetable other, long since) {
     long due = since - 1;
     for (int i = 0; other != null && i < DUE_TIMES_COMPARED; i++) {
       long next = one.next(due);
@@ -292,7 +294,7 @@ public final class JobHealth {
     if (overrun() != null) {
       problems.add(LockProblem.OVERRUNNING);
     }
-    if (rival() != null) {
+    if (conflictingSchedule() != null) {
       problems.add(LockProblem.CONFLICTING);
     }
     return problems;

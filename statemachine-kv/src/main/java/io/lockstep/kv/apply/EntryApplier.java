@@ -162,7 +162,7 @@ public final class EntryApplier {
     Result result;
     if (draft.level < level) {
       result = new LevelTooLow(level);
-    } else if (due != null && !due.hasCome()) {
+    } else if (due != null && !due.isReached()) {
       result = new Failure.NotDue(due.presentMillis());
     } else {
       result = executeWithinQuotas(draft, request, traits);

@@ -19,8 +19,8 @@ public record DueTime(JobSchedule schedule, long namedMillis, long presentMillis
     return millis() < presentMillis;
   }
 
-  /** Whether the leader has found that this due time has come. */
-  public boolean hasCome() {
+  /** Whether the leader knew the present due time, and the named one is not after it. */
+  public boolean isReached() {
     return presentMillis > 0 && namedMillis <= presentMillis;
   }
 

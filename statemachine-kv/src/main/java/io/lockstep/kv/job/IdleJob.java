@@ -5,14 +5,14 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job that a full table may drop. Those of a user sort in the order in which they go.
+ * A job that a full table may drop. Of a user's jobs, the table drops the one that sorts first.
  *
- * @param token that of its last run
+ * @param token the token of its last run, so that older jobs sort first
  */
-public record IdleJob(String user, Worth worth, long token, JobName name)
+public record IdleJob(String user, KeepPriority priority, long token, JobName name)
     implements Comparable<IdleJob> {
-  /** What the table loses with a job. The least goes first. */
-  public enum Worth {
+  /** What the job has recorded, from the least to the most important to keep. */
+  public enum KeepPriority {
     ONE_GOOD_RUN,
     /** The job has run again, or was paused. */
     HISTORY,
@@ -21,7 +21,7 @@ public record IdleJob(String user, Worth worth, long token, JobName name)
 
   private static final Comparator<IdleJob> ORDER =
       Comparator.comparing(IdleJob::user)
-          .thenComparing(IdleJob::worth)
+          .thenComparing(IdleJob::priority)
           .thenComparingLong(IdleJob::token)
           .thenComparing(IdleJob::name);
 
@@ -32,8 +32,12 @@ public record IdleJob(String user, Worth worth, long token, JobName name)
     }
     Run last = job.runs().isEmpty() ? null : job.runs().getLast();
     boolean hasHistory = job.runs().size() > 1 || job.pausedUntilMillis() > 0;
-    Worth worth = job.hasFailed() ? Worth.FAILURE : hasHistory ? Worth.HISTORY : Worth.ONE_GOOD_RUN;
-    return new IdleJob(job.user(), worth, last == null ? Long.MAX_VALUE : last.token(), job.name());
+    KeepPriority priority =
+        job.hasFailed()
+            ? KeepPriority.FAILURE
+            : hasHistory ? KeepPriority.HISTORY : KeepPriority.ONE_GOOD_RUN;
+    return new IdleJob(
+        job.user(), priority, last == null ? Long.MAX_VALUE : last.token(), job.name());
   }
 
   @Override

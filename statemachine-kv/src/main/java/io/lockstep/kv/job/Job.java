@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param waiters the last requests for its lock that begin no regular run
  * @param unpaused the spans before its last pauses, the oldest first. All other time up to {@code
  *     pausedUntilMillis} counts as paused
- * @param skipped the last claim that has found its period done
+ * @param skipped the last start that did not run because its period was done
  */
 public record Job(
     JobName name,
@@ -43,7 +43,7 @@ public record Job(
   public static final int WAITERS_MAX = 8;
   public static final int UNPAUSED_MAX = 8;
 
-  /** The time between two others, without both. */
+  /** A span of time that excludes both of its ends. */
   public record Span(long afterMillis, long beforeMillis) {}
 
   /** A request for the lock of a job, and how its run will begin. */
@@ -100,7 +100,7 @@ public record Job(
         skipped);
   }
 
-  /** Records that a pause begins, unless one goes on. */
+  /** Call when a pause begins. Records the unpaused span that ends now, if there is one. */
   public Job unpausedBefore(long now) {
     if (pausedUntilMillis >= now) {
       return this;
@@ -146,7 +146,7 @@ public record Job(
   }
 
   /**
-   * Of too many runs it drops the oldest that has ended, so that a hung run stays visible.
+   * Adds a run. A full list drops its oldest ended run, so that a hung run stays visible.
    *
    * @param keepsLatest whether the run for the latest time stays too, so that a long catch-up hides
    *     no failure
@@ -179,7 +179,7 @@ public record Job(
         replace(run, ended));
   }
 
-  /** Undoes the effect of a leader whose clock was ahead: the job could not be late until then. */
+  /** Caps a time that a leader with a fast clock has recorded, because it would hide lateness. */
   public Job goodAtMost(long now) {
     return goodMillis <= now ? this : withRuns(now, lastSuccess, runs);
   }
@@ -210,16 +210,16 @@ public record Job(
    * The ended run that has begun last in the log, without those by hand. A run that catches up on
    * an earlier time counts only if it is the first to fail.
    *
-   * @param hasCome whether the time of a run has come. A run for a future time hides no later run
+   * @param isTimeReached false for a run whose time is in the future. It hides no later run
    */
-  public @Nullable Run latestEnded(Predicate<Run> hasCome) {
+  public @Nullable Run latestEnded(Predicate<Run> isTimeReached) {
     Run latest = null;
     for (Run run : runs) {
       if (!run.isRunning()
           && !run.isByHand()
           && (latest == null
               || !run.isForEarlierTimeThan(latest)
-              || !hasCome.test(latest)
+              || !isTimeReached.test(latest)
               || (isGood(latest) && !isGood(run)))) {
         latest = run;
       }

@@ -23,7 +23,7 @@ public record JobCalendar(
     long presentMillis,
     @Nullable JobSchedule previous,
     int returns) {
-  /** One return is a rollback. */
+  /** A single return is a rollback of a deployment, not a conflict. */
   private static final int RETURNS_OF_CONFLICT = 2;
 
   /** The calendar after a client has stated {@code due}. */
@@ -43,7 +43,7 @@ public record JobCalendar(
   }
 
   /** The other schedule, if clients have alternated between two until {@link #sinceMillis}. */
-  public @Nullable JobSchedule rival() {
+  public @Nullable JobSchedule conflictingSchedule() {
     return returns == RETURNS_OF_CONFLICT ? previous : null;
   }
 

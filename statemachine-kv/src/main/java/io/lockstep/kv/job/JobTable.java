@@ -55,7 +55,8 @@ public record JobTable(
   public @Nullable Job replaceable(long quotaBytes, String user, boolean hasPeriod) {
     IdleJob own =
         idle.cursor(
-                new IdleJob(user, IdleJob.Worth.ONE_GOOD_RUN, 0, new JobName(Bytes.EMPTY, false)))
+                new IdleJob(
+                    user, IdleJob.KeepPriority.ONE_GOOD_RUN, 0, new JobName(Bytes.EMPTY, false)))
             .nextKey();
     IdleJob any = isBelowShare(user, room(quotaBytes, hasPeriod)) ? idle.firstKey() : null;
     IdleJob found = own != null && own.user().equals(user) ? own : any;
