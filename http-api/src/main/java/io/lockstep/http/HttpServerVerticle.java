@@ -91,7 +91,7 @@ final class HttpServerVerticle implements Deployable {
   @Override
   public Future<?> deploy(Context context) {
     Vertx vertx = context.owner();
-    limits.gate().guardPortsOf(context);
+    limits.gate().applyToPortsOf(context);
     HttpLoop httpLoop = new HttpLoop(context, options, parts.unsent());
     RequestDispatcher dispatcher =
         new RequestDispatcher(

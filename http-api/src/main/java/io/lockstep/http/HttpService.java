@@ -169,7 +169,7 @@ public final class HttpService {
    */
   public Future<Integer> start() {
     warnings.forEach(LOG::warn);
-    limits.gate().startsWhile(parts::isStarting);
+    limits.gate().setStartingCheck(parts::isStarting);
     DeploymentOptions deploymentOptions = new DeploymentOptions().setInstances(options.loops());
     return vertx
         .deployVerticle(
@@ -215,7 +215,7 @@ public final class HttpService {
     // A separate limit lets an administrator connect even when clients have used up theirs.
     AcceptGate ownGate =
         new AcceptGate(ADMIN_SOCKETS_MAX, ADMIN_CONNECTIONS_MAX, 1, coordinator.clock()::nanoTime);
-    ownGate.startsWhile(() -> false);
+    ownGate.setStartingCheck(() -> false);
     ClientLimits ownLimit = ClientLimits.of(ownGate, ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_MAX);
     return vertx
         .executeBlocking(socket::prepare)

@@ -9,13 +9,13 @@ import java.util.function.LongSupplier;
 
 /**
  * What the {@link PortAcceptor}s of a node's client ports share: the limit on sockets, and whether
- * the node is starting. It takes effect on a Vert.x with an {@link AcceptTransport}. Thread-safe.
+ * the node is starting. It needs a Vert.x with an {@link AcceptTransport}. Thread-safe.
  */
 public final class AcceptGate {
-  /** A longer start must not keep probes waiting, because an orchestrator would kill the node. */
+  /** Clients wait at most this long, because an orchestrator kills a node whose probes wait. */
   static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
-  /** Clients with TLS form their crowd on the event loops, where they wait for handshakes. */
+  /** More pending handshakes are a crowd: TLS clients queue on the event loops, not the kernel. */
   static final int HANDSHAKES_OF_CROWD = 100;
 
   private final SocketLimit sockets;
@@ -44,19 +44,19 @@ public final class AcceptGate {
   }
 
   /** Applies this gate to each port that begins to listen on {@code context} from now on. */
-  public void guardPortsOf(Context context) {
+  public void applyToPortsOf(Context context) {
     context.put(AcceptGate.class, this);
   }
 
-  /** The start ends when {@code condition} first fails. Any thread may call it. */
-  public void startsWhile(BooleanSupplier condition) {
+  /** The node counts as starting until {@code condition}, called on any thread, is first false. */
+  public void setStartingCheck(BooleanSupplier condition) {
     isStarting = condition;
   }
 
   /**
    * Call on the event loop of a new socket.
    *
-   * @param afterTurn runs its argument when the loop has served what waits for it now
+   * @param afterTurn runs a task after the work that is now queued on the event loop
    */
   public static void arrived(Channel socket, Consumer<Runnable> afterTurn) {
     PortAcceptor acceptor = PortAcceptor.of(socket);
@@ -69,17 +69,17 @@ public final class AcceptGate {
   public static void admitted(Channel socket) {
     PortAcceptor acceptor = PortAcceptor.of(socket);
     if (acceptor != null) {
-      acceptor.gate().sockets.keep(socket);
+      acceptor.gate().sockets.exemptFromReplacement(socket);
     }
   }
 
-  /** The most connections that the sockets suffice for. */
+  /** The most connections that the node may admit. */
   public int connectionsMax() {
     return connectionsMax;
   }
 
   /** Whether the ports take no connections, because a crowd would delay the start of the node. */
-  public boolean holdsCrowd() {
+  public boolean holdsBackClients() {
     if (hasStarted || nanoTime() - createdNanos >= START_NANOS_MAX || !isStarting.getAsBoolean()) {
       hasStarted = true;
       return false;

@@ -7,12 +7,12 @@ import io.netty.channel.epoll.EpollTcpInfo;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells how a connection has waited in the kernel's queue of a port. Those that the port accepted
- * meanwhile were ahead of it. Only the native transport knows the age of a connection. Owned by the
- * accepting thread.
+ * Detects a crowd in the kernel's accept queue: a connection was behind one if it has been silent
+ * for longer than the port took for its last {@link #CROWD} accepts. Only the native transport
+ * reports that time. Owned by the accepting thread.
  */
 final class KernelQueue {
-  /** A queue of this length is a crowd. Fewer clients never form one, however often they poll. */
+  /** The queue length that counts as a crowd. Fewer clients cannot reach it, even if they poll. */
   static final int CROWD = 256;
 
   /** A client that has closed its side more recently may still await the response. */
@@ -31,10 +31,10 @@ final class KernelQueue {
   private long accepted;
 
   /** Call for each connection that the port accepts. */
-  Wait waitOf(Channel socket) {
+  Wait classify(Channel socket) {
     long now = System.nanoTime();
     int slot = (int) (accepted % CROWD);
-    long crowdMillis = TimeUnit.NANOSECONDS.toMillis(now - acceptedNanos[slot]);
+    long lastAcceptsMillis = TimeUnit.NANOSECONDS.toMillis(now - acceptedNanos[slot]);
     acceptedNanos[slot] = now;
     if (accepted++ < CROWD || !(socket instanceof EpollSocketChannel tcp)) {
       return Wait.USUAL;
@@ -46,7 +46,7 @@ final class KernelQueue {
       return Wait.USUAL;
     }
     long silentMillis = info.lastDataRecv();
-    if (silentMillis <= crowdMillis) {
+    if (silentMillis <= lastAcceptsMillis) {
       return Wait.USUAL;
     }
     return info.state() != TCP_ESTABLISHED && silentMillis >= ABANDONED_MILLIS_MIN

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * accepting thread, except for {@link #endSetup}.
  */
 final class PortAcceptor extends ChannelInboundHandlerAdapter {
-  /** The new connections that an event loop takes between two rounds of its other work. */
+  /** The most sockets in setup for each event loop, so that its other work goes on. */
   static final int SETUPS_PER_LOOP = 64;
 
   /** How often a port that holds back a crowd asks whether the node has started. */
@@ -36,7 +36,7 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
   private final AcceptGate gate;
   private final KernelQueue queue = new KernelQueue();
 
-  /** The sockets whose event loops have not yet finished the work that was older than they. */
+  /** The new sockets. A setup ends when the event loop has done the work queued before it. */
   private final Set<Channel> inSetup = ConcurrentHashMap.newKeySet();
 
   /** Whether the next change of {@link #inSetup} or of the limit must cause an {@link #update}. */
@@ -73,7 +73,7 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     Channel socket = (Channel) accepted;
-    KernelQueue.Wait wait = queue.waitOf(socket);
+    KernelQueue.Wait wait = queue.classify(socket);
     if (wait == KernelQueue.Wait.ABANDONED) {
       socket.unsafe().closeForcibly();
       return;
@@ -125,10 +125,10 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
   /** Pauses or resumes the port. */
   private void update() {
     Channel listening = Objects.requireNonNull(port);
-    long waitNanos = gate.holdsCrowd() ? POLL_NANOS : retryNanos - gate.nanoTime();
+    long waitNanos = gate.holdsBackClients() ? POLL_NANOS : retryNanos - gate.nanoTime();
     if (waitNanos > 0 && !hasTimer) {
       hasTimer = true;
-      var _ = listening.eventLoop().schedule(this::timeIsUp, waitNanos, TimeUnit.NANOSECONDS);
+      var _ = listening.eventLoop().schedule(this::timerExpired, waitNanos, TimeUnit.NANOSECONDS);
     }
     awaitsRoom.set(true); // Before the check, so that no change goes unnoticed.
     boolean hasRoom = inSetup.size() < SETUPS_PER_LOOP * gate.loops() && !gate.sockets().isFull();
@@ -138,7 +138,7 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
     listening.config().setAutoRead(hasRoom && waitNanos <= 0);
   }
 
-  private void timeIsUp() {
+  private void timerExpired() {
     hasTimer = false;
     update();
   }

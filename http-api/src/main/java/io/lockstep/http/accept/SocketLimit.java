@@ -19,13 +19,13 @@ final class SocketLimit {
   private static final int CLOSING_MAX = 128;
 
   /** The position of a socket in the order of arrival; null once it is admitted or closed. */
-  private static final AttributeKey<Long> NUMBER =
+  private static final AttributeKey<Long> ARRIVAL_NUMBER =
       AttributeKey.valueOf(SocketLimit.class, "number");
 
   private final int max;
 
-  /** The rest is for replaced sockets, which stay open until their event loop closes them. */
-  private final int keptMax;
+  /** Below {@link #max}, because a replaced socket stays open until its event loop closes it. */
+  private final int replaceAbove;
 
   private final AtomicLong accepted = new AtomicLong();
   private final AtomicInteger open = new AtomicInteger();
@@ -35,7 +35,7 @@ final class SocketLimit {
 
   SocketLimit(int max) {
     this.max = max;
-    this.keptMax = max - Math.clamp(max / 32, 1, CLOSING_MAX);
+    this.replaceAbove = max - Math.clamp(max / 32, 1, CLOSING_MAX);
   }
 
   /** Runs {@code listener} on any thread each time that a socket closes at the limit. */
@@ -43,7 +43,7 @@ final class SocketLimit {
     listeners.add(listener);
   }
 
-  /** A port asks after each socket, so each further port can exceed the limit by one. */
+  /** A port checks this after each accept, so each further port can exceed the limit by one. */
   boolean isFull() {
     return open.get() >= max;
   }
@@ -55,31 +55,31 @@ final class SocketLimit {
   /** Counts a new socket until it closes. */
   void add(Channel socket) {
     open.incrementAndGet();
-    socket.attr(NUMBER).set(accepted.incrementAndGet());
+    socket.attr(ARRIVAL_NUMBER).set(accepted.incrementAndGet());
     socket.closeFuture().addListener(_ -> remove(socket));
   }
 
-  /** The socket has had its chance to be admitted. Call on its event loop. */
+  /** Makes an unadmitted socket replaceable, and closes any excess. Call on its event loop. */
   void endSetup(Channel socket) {
-    Long number = socket.attr(NUMBER).get();
+    Long number = socket.attr(ARRIVAL_NUMBER).get();
     if (number != null && socket.isOpen()) {
       unadmitted.put(number, socket);
     }
-    while (open.get() - closing.get() > keptMax && !unadmitted.isEmpty()) {
+    while (open.get() - closing.get() > replaceAbove && !unadmitted.isEmpty()) {
       closeOldest();
     }
   }
 
   /** No socket replaces this one from now on. Call on its event loop. */
-  void keep(Channel socket) {
-    Long number = socket.attr(NUMBER).getAndSet(null);
+  void exemptFromReplacement(Channel socket) {
+    Long number = socket.attr(ARRIVAL_NUMBER).getAndSet(null);
     if (number != null) {
       unadmitted.remove(number);
     }
   }
 
   private void remove(Channel socket) {
-    keep(socket);
+    exemptFromReplacement(socket);
     if (open.getAndDecrement() >= max) {
       listeners.forEach(Runnable::run);
     }
@@ -95,7 +95,7 @@ final class SocketLimit {
     Runnable close =
         () -> {
           closing.decrementAndGet();
-          // This passes the handlers, which would wait until the client has read their last bytes.
+          // Bypass the handlers, which would wait until the client has read their last bytes.
           socket.unsafe().close(socket.voidPromise());
         };
     socket.eventLoop().execute(close);

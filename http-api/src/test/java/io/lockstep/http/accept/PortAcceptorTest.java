@@ -77,7 +77,7 @@ class PortAcceptorTest {
     for (int count = 1; count <= KernelQueue.CROWD + 50; count++) {
       port.connectAdmitted();
     }
-    assertFalse(gate.holdsCrowd());
+    assertFalse(gate.holdsBackClients());
   }
 
   @Test
@@ -93,12 +93,12 @@ class PortAcceptorTest {
 
     port.stopBeingBusy();
 
-    Waiting.until("the crowd is noticed", port.gate::holdsCrowd);
+    Waiting.until("the crowd is noticed", port.gate::holdsBackClients);
     port.assertPausesBy(WINDOW + KernelQueue.CROWD + 1);
     starting.set(false);
     port.awaitAccepted(crowd);
     starting.set(true); // A node that has lost its leader does not start again.
-    assertFalse(port.gate.holdsCrowd());
+    assertFalse(port.gate.holdsBackClients());
   }
 
   @Test
@@ -106,7 +106,7 @@ class PortAcceptorTest {
     starting.set(true);
     Port port = new Port(gate(1_000), false);
     port.connect(300);
-    Waiting.until("the crowd is noticed", port.gate::holdsCrowd);
+    Waiting.until("the crowd is noticed", port.gate::holdsBackClients);
     port.assertPausesBy(AcceptGate.HANDSHAKES_OF_CROWD + WINDOW + 1);
     now.set(AcceptGate.START_NANOS_MAX);
     port.awaitAccepted(300);
@@ -191,7 +191,7 @@ class PortAcceptorTest {
 
   private AcceptGate gate(int socketsMax) {
     AcceptGate gate = new AcceptGate(socketsMax, socketsMax, 1, now::get);
-    gate.startsWhile(starting::get);
+    gate.setStartingCheck(starting::get);
     return gate;
   }
 
@@ -208,7 +208,7 @@ class PortAcceptorTest {
     Port(AcceptGate gate, boolean isBusy) {
       this.gate = gate;
       this.isBusy = isBusy;
-      gate.guardPortsOf(loop);
+      gate.applyToPortsOf(loop);
       Promise<NetServer> listening = Promise.promise();
       loop.runOnContext(
           _ ->

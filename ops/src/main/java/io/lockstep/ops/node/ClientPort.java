@@ -128,7 +128,7 @@ final class ClientPort {
     Future<Void> handedOver = starting.close();
     // Until then, a client could find the node ready and afterwards starting. But the hand-over
     // can take a second, for which a crowd must not wait.
-    if (!gate.holdsCrowd()) {
+    if (!gate.holdsBackClients()) {
       awaitPort(handedOver);
     }
     startRaft.run();
