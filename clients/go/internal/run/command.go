@@ -19,11 +19,11 @@ type state struct {
 }
 
 // A command knows which descendants of the holder belong to the user's command, and signals them.
-// A process belongs to it if it is in one of its sessions, has its id, or descends from such a process.
+// A process belongs to it if it is in one of its sessions, has the run id in its environment, or descends from such a process.
 type command struct {
 	all   *descendants
 	runID string
-	first int // is valid until state.hasExited
+	first int // the pid of the process that the holder has started; valid until state.hasExited
 	state state
 
 	// The sessions whose processes belong to the command, whatever their environment. It never shrinks.
@@ -58,16 +58,16 @@ func (c *command) poll() state {
 	return c.state
 }
 
-// exited takes only the wait status for a signal. A command may choose any exit status, also 137.
+// exited trusts only the wait status to show a death by signal, because a command may itself exit with 137.
 func (c *command) exited(status syscall.WaitStatus) {
 	c.state.hasExited, c.state.status = true, statusOf(status)
 	if status.Signaled() && c.all.hasProc {
-		c.keep(c.orphans.formerDescendants())
+		c.bindSessions(c.orphans.formerDescendants())
 	}
 }
 
-// keep binds the sessions of these processes to the command, so that none of them can become a daemon.
-func (c *command) keep(pids []int) {
+// bindSessions adds the sessions of these processes to the command, so that none of them can become a daemon.
+func (c *command) bindSessions(pids []int) {
 	for _, pid := range pids {
 		c.sessions[sessionOf(pid)] = true
 	}
@@ -77,7 +77,7 @@ func (c *command) keep(pids []int) {
 // enough, because a process has no environment while it starts a program or exits.
 func (c *command) findDaemons() {
 	children := c.all.children()
-	if !c.haveLeft(children) {
+	if !c.areDaemons(children) {
 		children = nil
 	}
 	if children == nil || !slices.Equal(children, c.leaving) {
@@ -87,9 +87,9 @@ func (c *command) findDaemons() {
 	}
 }
 
-// hasLeft reports whether an orphan is a daemon that has left the command. It
-// and all its descendants then have a new session, and lack the id.
-func (c *command) hasLeft(pid int) bool {
+// isDaemon reports whether an orphan is a daemon that has left the command. It
+// and all its descendants then have a new session, and lack the run id.
+func (c *command) isDaemon(pid int) bool {
 	if !c.all.hasProc || c.sessions[sessionOf(pid)] {
 		return false
 	}
@@ -98,35 +98,35 @@ func (c *command) hasLeft(pid int) bool {
 		return false
 	}
 	children, _ := listedChildren(pid) // The process may have exited.
-	return c.haveLeft(children)
+	return c.areDaemons(children)
 }
 
-func (c *command) haveLeft(pids []int) bool {
-	return !slices.ContainsFunc(pids, func(pid int) bool { return !c.hasLeft(pid) })
+func (c *command) areDaemons(pids []int) bool {
+	return !slices.ContainsFunc(pids, func(pid int) bool { return !c.isDaemon(pid) })
 }
 
-func (c *command) members() []int { return c.all.below(c.hasLeft) }
+func (c *command) members() []int { return c.all.below(c.isDaemon) }
 
 func (c *command) signalFirst(signal syscall.Signal) { _ = syscall.Kill(c.first, signal) }
 
-// signalGroup first keeps the members, because the death of a parent must not make its child a daemon.
+// signalGroup first binds the sessions of the members, because the death of a parent must not make its child a daemon.
 func (c *command) signalGroup(signal syscall.Signal) {
 	if interruptions[signal] != "" && c.all.hasProc { // Without /proc, no process can leave.
-		c.keep(c.members())
+		c.bindSessions(c.members())
 	}
 	_ = syscall.Kill(-c.first, signal) // The process may belong to another user.
 }
 
-// signalAll keeps the members too.
+// signalAll binds the sessions of the members, as signalGroup does.
 func (c *command) signalAll(signal syscall.Signal) {
 	var pids []int
 	if !c.state.hasExited {
 		pids = append(pids, c.first)
 	}
 	if signal == syscall.SIGKILL && !c.all.hasProc {
-		signalGroups(pids, signal) // The search takes long.
+		signalGroups(pids, signal) // Kill these first, because a search without /proc is slow.
 	}
 	members := c.members()
-	c.keep(members)
+	c.bindSessions(members)
 	signalGroups(append(pids, members...), signal)
 }

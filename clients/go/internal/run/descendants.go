@@ -17,13 +17,13 @@ import (
 	"unsafe"
 )
 
-// Without /proc, each search tries the ids after its own, and one further part of all ids.
+// Without /proc, each search probes the nearPids ids after this process's own, and the next partPids of all ids.
 const pidsMax, nearPids, partPids = 1 << 22, 1 << 15, 1 << 18
 
 // descendants finds the processes below this one. Only one goroutine may use it.
 type descendants struct {
 	hasProc  bool     // The files in /proc list children, and belong to this namespace.
-	orphans  *os.File // the list of the first thread, which adopts them; it is open in case no descriptor is free
+	orphans  *os.File // the children file of the first thread, which adopts orphans; kept open in case descriptors run out
 	nextPart int
 }
 

@@ -35,12 +35,12 @@ const (
 	overdue
 )
 
-// A guard is the process that the caller knows. It ends the command if the holder dies or hangs.
+// A guard is the process that the user has started, and the parent of the holder. It ends the command if the holder dies or hangs.
 type guard struct {
 	call      *call
 	link      *link
 	processes *descendants
-	inherited []int // the children that the caller had before it became this program
+	inherited []int // the children that this process had before its exec
 	check     *check
 
 	// After the start, exactly one of these is set.

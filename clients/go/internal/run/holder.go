@@ -20,7 +20,7 @@ import (
 
 const holderName = "grant-holder"
 
-// A holderPhase tells what has become of the wait for the grant.
+// A holderPhase is the state of the wait for the grant.
 type holderPhase int
 
 const (
@@ -42,7 +42,7 @@ type holder struct {
 	extras      config.Run
 
 	phase      holderPhase
-	refusal    error       // the client's last, which it does not return for a job. Read it only after the client's call.
+	refusal    error       // the cluster's last refusal, which the client does not return for a job. Read it after that call.
 	reason     error       // is set exactly in cancelled
 	supervisor *supervisor // is set exactly in granted
 }
@@ -82,7 +82,7 @@ func hold(c *call, guard *link, caller Signals) (err error) {
 	return h.skip(err)
 }
 
-// connect obeys the guard meanwhile, because a file of the settings can be a pipe without a writer.
+// connect handles the guard's messages meanwhile, because a file of the settings can be a pipe without a writer.
 func (h *holder) connect(owner string) (*lockstep.Client, error) {
 	var client *lockstep.Client
 	returned := make(chan error)
@@ -177,7 +177,7 @@ func (h *holder) cancellation(m message, isOpen bool) error {
 	return nil
 }
 
-// skip explains why the command did not run. Cron mails all output, so a success only tells a terminal.
+// skip explains why the command did not run. Cron mails all output, so with status 0 it prints only to a terminal.
 func (h *holder) skip(err error) error {
 	refusal := new(lockstep.Error)
 	errors.As(err, &refusal)

@@ -10,18 +10,18 @@ import (
 // A search of the whole tree reads a file for each thread.
 const treeInterval = time.Second
 
-// An orphanTracker tells which processes have lost their parent with the first process.
+// An orphanTracker finds the processes that the death of the first process has orphaned.
 // The kernel does not record a former parent, so the tracker looks while that process runs. It needs /proc.
 //
-// It never selects a daemon of "setsid --fork" for its age: it does not look below setsid,
-// and setsid is the only parent that such a daemon has before it becomes an orphan.
+// It never records a daemon of "setsid --fork" as a descendant, however young that is: it does
+// not look below setsid, which is the daemon's only parent before it becomes an orphan.
 type orphanTracker struct {
 	all       *descendants
 	first     int
 	firstName string // at the last update
 
 	// The descendants of the first process since the last search of the tree, and before that search.
-	// The last search finds none if it comes just after the death.
+	// Both are needed, because a search just after the death of that process finds none.
 	seen, seenBefore map[int]bool
 	nextSearchAt     time.Duration
 
@@ -52,7 +52,7 @@ func (o *orphanTracker) update() {
 
 func (o *orphanTracker) searchBelow(parent int) {
 	children, _ := listedChildren(parent) // The process may have exited.
-	// The name comes second, because the process may have become setsid meanwhile.
+	// Read the name after the children, because the process may have become setsid meanwhile.
 	if name := nameOf(parent); name == "setsid" || name == "" {
 		return
 	}
@@ -81,7 +81,7 @@ func (o *orphanTracker) formerDescendants() []int {
 // isWorker recognizes a fork of the first process that has overwritten its environment, as a backend
 // of PostgreSQL does. It needs no earlier update, so it also finds one that has just begun.
 func (o *orphanTracker) isWorker(pid int) bool {
-	environment, _ := environmentOf(pid) // That of another user is as good as overwritten.
+	environment, _ := environmentOf(pid) // An unreadable environment counts as overwritten.
 	hasEnvironment := bytes.Contains(environment, []byte("LOCKSTEP_LOCK_TOKEN="))
 	return !hasEnvironment && isForkWithoutExec(pid) && nameOf(pid) == o.firstName
 }

@@ -15,7 +15,7 @@ const (
 	killMargin    = 500 * time.Millisecond // between SIGKILL and the end of the grant
 	termMarginMin = 600 * time.Millisecond // between SIGTERM and the end of the grant
 	termGrace     = 5 * time.Second        // between SIGTERM and SIGKILL while the grant is safe
-	drainTime     = time.Second            // for the other processes to follow the first one
+	drainTime     = time.Second            // for the other processes to exit after the first one
 	// Timers stop while the machine sleeps, so the supervisor reads the clock at this interval.
 	tick      = 200 * time.Millisecond
 	quickTick = 10 * time.Millisecond
@@ -31,9 +31,9 @@ const (
 	starting phase = iota
 	// The first process runs. Next: draining or ended.
 	running
-	// The first process has exited, and the others have drainTime to follow. Next: outlived or ended.
+	// The first process has exited, and the others have drainTime to exit. Next: outlived or ended.
 	draining
-	// Processes have outlived the first one. The supervisor has named or terminated them. Next: ended.
+	// Processes have outlived the first one. The supervisor has reported or terminated them. Next: ended.
 	outlived
 	// No process is left, so the holder may release the grant.
 	ended
@@ -49,7 +49,7 @@ type processes interface {
 }
 
 // A supervisor decides when the command gets which signal, so that it ends before its grant.
-// Only the holder's main goroutine uses it. All times are those of now.
+// Only the holder's main goroutine uses it. All times are readings of the clock now().
 type supervisor struct {
 	call      *call
 	remaining func() time.Duration            // of the grant
@@ -60,19 +60,19 @@ type supervisor struct {
 	status    int           // of the first process, from draining on; or of a failed start
 	drainedAt time.Duration // the end of draining; has no meaning in other phases
 
-	// The end of the grant: the one that the guard has confirmed, and the one that it was told last.
+	// The end of the grant: the one that the guard has confirmed, and the last one sent to it.
 	// Both only grow, and end <= offered. While they differ, the supervisor offers no further one.
 	end, offered time.Duration
 
 	maxHoldAt time.Duration // is never without --max-hold, and after it has passed
 	killAt    time.Duration // From then on, each step sends SIGKILL. It only moves to earlier times.
 
-	// Each of these stands for one SIGTERM to all processes, and stays set.
+	// Each of these records that all processes have got one SIGTERM, and stays set.
 	expired     bool // at the deadline. It sets no killAt, so a renewal gives the command more time.
 	terminating bool // for another reason. It has set killAt.
 
-	gaveUp   bool          // --max-hold or --check asks for the end. It stays set.
-	graceEnd time.Duration // 0 until expired; then the time for SIGKILL without a renewal. gaveUp waits for it.
+	stopRequested bool          // --max-hold or --check asks for the end. It stays set.
+	graceEnd      time.Duration // 0 until expired; then the time for SIGKILL without a renewal. stopRequested waits for it.
 
 	interruption syscall.Signal // the last signal that has asked the command to end, or 0
 	// The first reason for the exit status 76, as a message and as a word of the result. Both or neither are set.
@@ -150,8 +150,8 @@ func (s *supervisor) finish(daemons []int) {
 	}
 }
 
-// offer tells the guard of a renewal. It counts only after the guard has
-// seen it, because a stopped guard can neither pass on signals nor guard.
+// offer tells the guard of a renewal. The renewal counts only after the guard has confirmed
+// it, because a stopped guard can neither pass on signals nor kill the command.
 func (s *supervisor) offer() {
 	// The clock comes first: a pause between the two readings then makes the end earlier.
 	end := now() + s.remaining()
@@ -193,7 +193,7 @@ func (s *supervisor) meetDeadlines() {
 	}
 	if t >= s.killAt {
 		s.processes.signalAll(syscall.SIGKILL)
-	} else if s.gaveUp && t >= s.graceEnd {
+	} else if s.stopRequested && t >= s.graceEnd {
 		s.terminate()
 	}
 }
@@ -262,11 +262,11 @@ func (s *supervisor) handleLeftovers() {
 	note("the command has exited; keeping %s until its processes end: %s", s.call.subject(), formatPids(s.processes.members()))
 }
 
-// giveUp also ends a command that has survived the SIGTERM of an outage. It leaves the
-// grace of that SIGTERM whole, because a server fails its check while it shuts down.
+// giveUp also ends a command that has survived the SIGTERM of an outage. It does not shorten
+// the grace of that SIGTERM, because a server fails its check while it shuts down.
 func (s *supervisor) giveUp(cause, reason string) {
 	s.fail(cause, "stopped the command and gave up %s, because "+reason)
-	s.gaveUp = true
+	s.stopRequested = true
 }
 
 // fail records only the first reason. The format has one %s, for the subject.
