@@ -76,7 +76,8 @@ final class Call {
 
   /**
    * Whether the cluster may have applied an attempt. It never becomes false again. From then on,
-   * only a stored answer can report "not applied" for a write, and see {@link #mayRepeat}.
+   * only a stored answer can report "not applied" for a write, and {@link #mayRepeat} limits
+   * retries.
    */
   private boolean maybeApplied;
 
