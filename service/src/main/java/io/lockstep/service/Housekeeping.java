@@ -32,10 +32,10 @@ final class Housekeeping {
    */
   private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** How long a slow member of a new cluster delays the readiness of the others. */
+  /** The longest time for which a slow member of a new cluster keeps the others unready. */
   private static final long READINESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** How long a silent member does: the time of two reports. */
+  /** The same limit for a member that sends nothing: the time of two reports. */
   private static final long SILENCE_MILLIS = 2_000;
 
   private static final long SUBMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -111,7 +111,7 @@ final class Housekeeping {
     return awaitsSetup && isNew(parts.views().get());
   }
 
-  /** A node is ready without the setup if a member keeps the cluster at the first level. */
+  /** Ends the wait for the setup if a slow, silent or older member prevents that setup. */
   private void limitWaitForSetup(RaftStatus status, long now) {
     if (status.leader() == null) {
       leaderKnownSinceNanos = now;

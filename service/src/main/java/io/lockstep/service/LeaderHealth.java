@@ -17,20 +17,20 @@ import org.jspecify.annotations.Nullable;
  * flood, so for memory the successor also needs a larger heap. Owned by the service loop.
  */
 final class LeaderHealth {
-  /** A shorter shortage is not worth a transfer, and the others may be about to report one too. */
-  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** A shortage must last this long, because other voters may be about to report one too. */
+  private static final long SHORTAGE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
   /** A transfer that fails stops all writes for an election timeout, so attempts are rare. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final CoordinatorParts parts;
   private final MemberReports reports;
-  private long dueNanos;
+  private long transferAtNanos;
 
   LeaderHealth(CoordinatorParts parts, MemberReports reports) {
     this.parts = parts;
     this.reports = reports;
-    this.dueNanos = parts.clock().nanoTime() + WAIT_NANOS;
+    this.transferAtNanos = parts.clock().nanoTime() + SHORTAGE_NANOS_MIN;
   }
 
   /** Called periodically. */
@@ -38,9 +38,9 @@ final class LeaderHealth {
     TransferCause cause = status.isLeader() ? shortage() : null;
     NodeId successor = cause == null ? null : successor(status.membership().voters(), cause);
     if (cause == null || successor == null) {
-      dueNanos = nowNanos + WAIT_NANOS;
-    } else if (nowNanos - dueNanos >= 0) {
-      dueNanos = nowNanos + RETRY_NANOS;
+      transferAtNanos = nowNanos + SHORTAGE_NANOS_MIN;
+    } else if (nowNanos - transferAtNanos >= 0) {
+      transferAtNanos = nowNanos + RETRY_NANOS;
       parts.raft().transferLeadership(successor, cause);
     }
   }

@@ -10,11 +10,11 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Keeps writes out of the log while the leader, or a voter that the majority needs, is short of
- * memory for its snapshot (ADR 43). The leader must apply an entry at once, so this is the last
- * place where a write can wait without delaying a renewal. Thread-safe, except {@link #check}.
+ * memory for its snapshot (ADR 43). A write must wait before it enters the log: after that, it
+ * would delay the renewals behind it. Thread-safe, except {@link #check}.
  */
 final class MemoryPressure {
-  /** Small writes go on at this rate, because some clients hold their locks by them. */
+  /** Small writes go on at this rate, because some clients renew their locks with writes. */
   static final long SMALL_BYTES_PER_SECOND = 128 << 10;
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -61,24 +61,25 @@ final class MemoryPressure {
   boolean holds(Submission submission) {
     return blocksLarge(submission.priority, submission.payload.length())
         || submission.isPausedAt(parts.clock().nanoTime())
-        || (isPaced(submission) && present(smallWrites.get()).bytes() >= SMALL_BYTES_PER_SECOND);
+        || (isRateLimited(submission)
+            && currentSecond(smallWrites.get()).bytes() >= SMALL_BYTES_PER_SECOND);
   }
 
   void sent(Submission submission) {
-    if (isPaced(submission)) {
+    if (isRateLimited(submission)) {
       smallWrites.updateAndGet(
           last -> {
-            Second second = present(last);
+            Second second = currentSecond(last);
             return new Second(second.beginNanos(), second.bytes() + submission.payload.length());
           });
     }
   }
 
-  private boolean isPaced(Submission submission) {
+  private boolean isRateLimited(Submission submission) {
     return submission.priority == RequestPriority.WRITE && isHigh();
   }
 
-  private Second present(Second last) {
+  private Second currentSecond(Second last) {
     long now = parts.clock().nanoTime();
     return now - last.beginNanos() < SECOND_NANOS ? last : new Second(now, 0);
   }
@@ -86,25 +87,25 @@ final class MemoryPressure {
   private boolean isHigh() {
     RaftStatus status = parts.raft().status();
     NodeId leader = status.leader();
-    return (leader != null && isShort(leader))
-        || needsShortVoter(status.membership().voters())
-        || needsShortVoter(status.membership().outgoing());
+    return (leader != null && isShortOfMemory(leader))
+        || shortageBlocksMajority(status.membership().voters())
+        || shortageBlocksMajority(status.membership().outgoing());
   }
 
-  private boolean needsShortVoter(List<NodeId> voters) {
+  private boolean shortageBlocksMajority(List<NodeId> voters) {
     for (NodeId voter : voters) {
-      if (isShort(voter)) {
-        return voters.stream().filter(this::isFit).count() <= voters.size() / 2;
+      if (isShortOfMemory(voter)) {
+        return voters.stream().filter(this::isHealthy).count() <= voters.size() / 2;
       }
     }
     return false;
   }
 
-  private boolean isShort(NodeId member) {
+  private boolean isShortOfMemory(NodeId member) {
     return reports.strainOf(member) == SnapshotStrain.SHORT_OF_MEMORY;
   }
 
-  private boolean isFit(NodeId member) {
+  private boolean isHealthy(NodeId member) {
     return reports.strainOf(member) == SnapshotStrain.NONE;
   }
 }

@@ -68,7 +68,7 @@ public final class ThreadLimit {
         throw refused;
       }
       nextAttemptNanos = System.nanoTime() + PAUSE_NANOS;
-      // No field has the logger: the program may end here before its logging has started.
+      // A static logger would start the logging even if the program only exits here.
       LoggerFactory.getLogger(ThreadLimit.class)
           .warn("{}. The node goes on with the threads that it has", ErrorMessage.NO_THREAD);
       return false;

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only reference of a snapshot to its state. It lets go as soon as the state is written, so the
- * check of the file needs no memory. The snapshot loop writes; any thread may abandon the state.
+ * The only reference of a snapshot to its state. It frees the state as soon as that is written,
+ * before the file is verified. The snapshot loop writes; any thread may abandon the state.
  */
 final class KeptState {
   private final AtomicReference<@Nullable StateSnapshot> state;
@@ -29,7 +29,7 @@ final class KeptState {
     return state.get() == null && writing;
   }
 
-  /** Lets go of the state. A write in progress ends at its next chunk. */
+  /** Frees the state. A write in progress ends at its next chunk. */
   void abandon() {
     state.set(null);
   }
@@ -38,10 +38,10 @@ final class KeptState {
   void writeTo(ChunkSink sink) throws IOException {
     writing = true;
     try {
-      kept()
+      stateOrThrow()
           .writeTo(
               chunk -> {
-                kept();
+                stateOrThrow();
                 bytes += chunk.length();
                 sink.put(chunk);
               });
@@ -55,7 +55,7 @@ final class KeptState {
     return bytes;
   }
 
-  private StateSnapshot kept() throws AbandonedSnapshotException {
+  private StateSnapshot stateOrThrow() throws AbandonedSnapshotException {
     StateSnapshot kept = state.get();
     if (kept == null) {
       throw new AbandonedSnapshotException();

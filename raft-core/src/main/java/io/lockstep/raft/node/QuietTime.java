@@ -18,7 +18,7 @@ final class QuietTime {
   private int quietIntervals;
   private boolean measuring;
 
-  /** The listener must ask again if it wants the measurement to go on. */
+  /** The measurement goes on only if {@code intervalEnded} calls {@link #hasLasted} again. */
   QuietTime(Loop apply, Runnable intervalEnded) {
     this.apply = apply;
     this.intervalEnded = intervalEnded;

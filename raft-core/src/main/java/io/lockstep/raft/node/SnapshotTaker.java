@@ -35,17 +35,17 @@ import org.jspecify.annotations.Nullable;
  * load than these operations are to replay, gets a snapshot early.
  *
  * <p>A large state also gets a snapshot when the log is quiet, if the replay would add at least
- * half to the time of its load. All members reach that point together, so each waits for another
- * time.
+ * half to the time of its load. All members reach that point together, so each waits for a
+ * different time.
  *
  * <h2>When the heap is nearly full</h2>
  *
  * The values that later entries replace stay in memory until the snapshot is written. The node
  * reports that it is {@linkplain #isShortOfMemory short of memory}. If entries go on filling the
  * heap, it abandons the snapshot and tries again. A follower finishes that second attempt: its
- * entries {@linkplain #delaysEntries wait}, because the others need not hold back writes for it.
- * They wait long before the heap is nearly full again, because waiting entries fill the log's cache
- * and the applier's queue. On a leader entries never wait, because renewals are among them.
+ * entries {@linkplain #delaysEntries wait}, because the leader may not be holding back writes. The
+ * wait begins well before the heap is nearly full again, because waiting entries fill the log's
+ * cache and the applier's queue. On a leader entries never wait, because renewals are among them.
  *
  * <h2>Why a snapshot waits for the hard state</h2>
  *
@@ -63,7 +63,7 @@ final class SnapshotTaker {
    */
   private static final long ENTRIES_FACTOR_MAX = 20;
 
-  /** An early snapshot needs shared operations of {@code entriesMax} divided by this. */
+  /** An early snapshot needs {@code entriesMax / EARLY_DIVISOR} operations in shared entries. */
   private static final long EARLY_DIVISOR = 10;
 
   private static final long EARLY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -71,7 +71,7 @@ final class SnapshotTaker {
   /** The replay of an operation takes at least as long as the load of this many bytes. */
   private static final long OPERATION_BYTES = 256;
 
-  /** The intervals of {@link QuietTime} for the first member, and more for each further one. */
+  /** The quiet intervals that the first member waits. Each further member waits longer. */
   private static final int QUIET_INTERVALS_MIN = 2;
 
   private static final int QUIET_INTERVALS_PER_MEMBER = 3;
@@ -79,8 +79,8 @@ final class SnapshotTaker {
   /** While the disk is full, the retry delay doubles at most this many times. */
   private static final int DOUBLINGS_MAX = 5;
 
-  /** Entries may add this part of the heap if it is nearly full, or in a second attempt. */
-  private static final long OVERFLOW_DIVISOR = 32;
+  /** The margin: entries may add this part of the heap if it is nearly full, or in a retry. */
+  private static final long MARGIN_DIVISOR = 32;
 
   private final NodeId self;
   private final StateMachine<?> stateMachine;
@@ -107,7 +107,7 @@ final class SnapshotTaker {
 
   private long entries;
   private long entryBytes;
-  private long entryBytesWithRoom;
+  private long entryBytesBeforeFull;
   private long sharedOperations;
   private long takenNanos;
   private boolean unpublished;
@@ -123,10 +123,10 @@ final class SnapshotTaker {
   private volatile boolean requested;
 
   /** Written by the raft loop. */
-  private volatile boolean leads;
+  private volatile boolean isLeader;
 
   /** Whether the next or current attempt follows an abandoned one. Set by the snapshot loop. */
-  private volatile boolean asksForRoom;
+  private volatile boolean isSecondAttempt;
 
   /** The state of the latest snapshot; null before the first. */
   private volatile @Nullable KeptState kept;
@@ -188,7 +188,7 @@ final class SnapshotTaker {
   private void resetCounts() {
     entries = 0;
     entryBytes = 0;
-    entryBytesWithRoom = 0;
+    entryBytesBeforeFull = 0;
     sharedOperations = 0;
     takenNanos = clock.nanoTime();
   }
@@ -218,12 +218,13 @@ final class SnapshotTaker {
   }
 
   void setLeader(boolean isLeader) {
-    leads = isLeader;
+    this.isLeader = isLeader;
   }
 
   /** Whether further entries must wait until the kept state is gone. Called on the apply loop. */
   boolean delaysEntries() {
-    return !leads && (asksForRoom ? isOverflow(entryBytes) && keepsState() : overflowsHeap());
+    return !isLeader
+        && (isSecondAttempt ? exceedsMargin(entryBytes) && keepsState() : overflowsHeap());
   }
 
   /**
@@ -234,12 +235,12 @@ final class SnapshotTaker {
   boolean lacksRoomForEntries() {
     KeptState state = kept;
     return (state != null && state.isKeptAfterAbandon())
-        || (isOverflow(2 * log.bytesPending()) && fillsHeap());
+        || (exceedsMargin(2 * log.bytesPending()) && keepsStateInFullHeap());
   }
 
   /** As {@link RaftHandle#isShortOfMemory}. */
   boolean isShortOfMemory() {
-    return asksForRoom || fillsHeap();
+    return isSecondAttempt || keepsStateInFullHeap();
   }
 
   private boolean keepsState() {
@@ -247,22 +248,22 @@ final class SnapshotTaker {
     return state != null && state.isKept();
   }
 
-  private boolean fillsHeap() {
+  private boolean keepsStateInFullHeap() {
     return keepsState() && heap.isNearlyFull().getAsBoolean();
   }
 
   private boolean overflowsHeap() {
-    return isOverflow(entryBytes - entryBytesWithRoom) && fillsHeap();
+    return exceedsMargin(entryBytes - entryBytesBeforeFull) && keepsStateInFullHeap();
   }
 
-  private boolean isOverflow(long bytes) {
-    return bytes > heap.bytesMax() / OVERFLOW_DIVISOR;
+  private boolean exceedsMargin(long bytes) {
+    return bytes > heap.bytesMax() / MARGIN_DIVISOR;
   }
 
   private void abandonIfHeapOverflows() {
-    if (!fillsHeap()) {
-      entryBytesWithRoom = entryBytes;
-    } else if (overflowsHeap() && (leads || !asksForRoom)) {
+    if (!keepsStateInFullHeap()) {
+      entryBytesBeforeFull = entryBytes;
+    } else if (overflowsHeap() && (isLeader || !isSecondAttempt)) {
       abandon();
     }
   }
@@ -334,7 +335,7 @@ final class SnapshotTaker {
           meta,
           sink -> {
             state.writeTo(sink);
-            asksForRoom = false;
+            isSecondAttempt = false;
           });
       long nanos = clock.nanoTime() - begin;
       long bytes = state.bytesWritten();
@@ -349,7 +350,7 @@ final class SnapshotTaker {
       abandoned(meta, cause);
     } catch (NoSpaceException full) {
       state.abandon();
-      asksForRoom = false;
+      isSecondAttempt = false;
       tryAgainLater(full, Math.min(failures++, DOUBLINGS_MAX));
     } catch (Throwable cause) {
       failure.fail("snapshot", cause);
@@ -357,20 +358,20 @@ final class SnapshotTaker {
   }
 
   /**
-   * A leader stops the writes before the next attempt begins. If that does not help either, writes
-   * go on for a long pause.
+   * Schedules a second attempt, for which a leader holds back writes. If that one is abandoned too,
+   * writes resume, and the next attempt follows a long pause.
    */
   private void abandoned(SnapshotMeta meta, AbandonedSnapshotException cause) {
     SnapshotMeta newest = store.newest();
     boolean isReplaced = newest != null && newest.last().index() > meta.last().index();
     if (isReplaced) {
-      asksForRoom = false;
+      isSecondAttempt = false;
       saving = false;
       apply.execute(this::takeNext);
     } else {
-      boolean hasAsked = asksForRoom;
-      asksForRoom = !hasAsked;
-      tryAgainLater(cause, hasAsked ? DOUBLINGS_MAX : 0);
+      boolean wasSecondAttempt = isSecondAttempt;
+      isSecondAttempt = !wasSecondAttempt;
+      tryAgainLater(cause, wasSecondAttempt ? DOUBLINGS_MAX : 0);
     }
   }
 
