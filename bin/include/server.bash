@@ -37,11 +37,11 @@ jvm_flags=(
   -XX:MaxGCPauseMillis=20
   -XX:G1MixedGCCountTarget=32
   -XX:G1HeapRegionSize=4m
-  # Fewer and cheaper page faults, and smaller objects.
-  -XX:+UseTransparentHugePages
   -XX:+UseCompactObjectHeaders
-  # Without huge pages in the kernel, the JVM would print warnings into the output of each command.
-  -Xlog:pagesize=off
+  # Return the memory that the JIT compilers have freed. The C library would keep it.
+  -XX:TrimNativeHeapInterval=10000
+  # With another library than glibc, the JVM would print a warning into the output of each command.
+  -Xlog:trimnative=off
   # Do not inline the recursive tree methods into themselves. That costs the JIT compiler a seventh
   # more time, and the code runs no faster.
   -XX:MaxRecursiveInlineLevel=0
