@@ -69,6 +69,7 @@ public final class Connection {
     Exchange exchange = new Exchange(request, this, loop, parts);
     exchanges.add(exchange);
     sawRequest = true;
+    loop.connectionSweep().resume(this);
     request.onReset(() -> cancel(exchange));
     return exchange;
   }
@@ -184,10 +185,25 @@ public final class Connection {
     if (socket.hasUnsent()) {
       idleSinceNanos = nowNanos;
     }
-    long limitMillis = sawRequest ? times.idleMillisMax() : times.firstRequestMillisMax();
-    if (canTimeOut() && nowNanos - idleSinceNanos > TimeUnit.MILLISECONDS.toNanos(limitMillis)) {
+    if (canTimeOut() && isIdleTooLongAt(nowNanos)) {
       socket.abort();
     }
+  }
+
+  /** Whether {@link #sweep} has nothing to do before that time, unless a request begins. */
+  boolean needsNoSweepUntil(long nanos) {
+    return sawRequest
+        && http2 == null
+        && exchanges.isEmpty()
+        && socket.unsentBytes() == 0
+        && !socket.hasUnsent()
+        && !isIdleTooLongAt(nanos);
+  }
+
+  private boolean isIdleTooLongAt(long nanos) {
+    HttpOptions.Times times = loop.options().times();
+    long limitMillis = sawRequest ? times.idleMillisMax() : times.firstRequestMillisMax();
+    return nanos - idleSinceNanos > TimeUnit.MILLISECONDS.toNanos(limitMillis);
   }
 
   /** Clients of gRPC expect an idle connection to stay open. TCP keep-alive finds dead ones. */

@@ -1,6 +1,5 @@
 package io.lockstep.http.server;
 
-import io.lockstep.http.connection.SendQueue;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.request.DateText;
 import io.lockstep.http.request.JsonWriter;
@@ -10,7 +9,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpLoop {
   private static final int SCRATCH_BYTES = 4096;
-  private static final long STALLED_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
   private final Context context;
   private final HttpOptions options;
@@ -52,8 +49,6 @@ public final class HttpLoop {
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Set<BodyReader> bodies = new LinkedHashSet<>();
   private final Set<ResponseStream> streams = new LinkedHashSet<>();
-  private final StepwiseWalk<Connection> connectionWalk =
-      new StepwiseWalk<>(() -> connections, one -> Math.max(1, one.openExchanges()), this::later);
   private final StepwiseWalk<BodyReader> bodyWalk = new StepwiseWalk<>(() -> bodies, this::later);
   private final StepwiseWalk<ResponseStream> streamWalk =
       new StepwiseWalk<>(() -> streams, this::later);
@@ -61,7 +56,7 @@ public final class HttpLoop {
   private final List<Runnable> closings = new ArrayList<>();
   private final List<Supplier<List<Runnable>>> otherConnections = new ArrayList<>();
   private final List<BooleanSupplier> closeConditions = new ArrayList<>();
-  private final UnsentLimit unsent;
+  private final ConnectionSweep connectionSweep;
   private @Nullable GradualStop gradualStop;
   private boolean stopAnnounced;
   private boolean closing;
@@ -80,7 +75,7 @@ public final class HttpLoop {
   public HttpLoop(Context context, HttpOptions options, UnsentLimit unsent) {
     this.context = context;
     this.options = options;
-    this.unsent = unsent;
+    this.connectionSweep = new ConnectionSweep(this, unsent);
   }
 
   /**
@@ -248,10 +243,7 @@ public final class HttpLoop {
     bodyWalk.start(body -> removeIfFinished(bodies, body, one -> one.expireAt(sweptNanos)));
     streamWalk.start(stream -> removeIfFinished(streams, stream, ResponseStream::sweep));
     sweeps.forEach(each -> attempt("a periodic check", () -> each.accept(nowNanos)));
-    List<SendQueue> stalled = new ArrayList<>();
-    connectionWalk.start(
-        connection -> attempt("the check of a connection", () -> check(connection, stalled)),
-        () -> attempt("disconnecting stalled clients", () -> disconnectStalled(stalled)));
+    connectionSweep.start(nowNanos);
   }
 
   /** Sweeps the streams at once, so that they free the old state before a load needs the room. */
@@ -262,33 +254,6 @@ public final class HttpLoop {
                 List.copyOf(streams).iterator(),
                 stream -> removeIfFinished(streams, stream, ResponseStream::sweep),
                 () -> {}));
-  }
-
-  /** Enforces the timeouts of a connection. Collects its stalled queues if memory is short. */
-  private void check(Connection connection, List<SendQueue> stalled) {
-    if (connections.contains(connection)) {
-      connection.sweep(sweptNanos);
-      if (unsent.excess() > 0) {
-        connection
-            .sendQueues()
-            .filter(queue -> queue.stalledNanos() > STALLED_NANOS_MIN)
-            .forEach(stalled::add);
-      }
-    }
-  }
-
-  /**
-   * If the unsent bytes of the node exceed half of their limit, ends the connections and streams
-   * whose clients have not read for the longest time. Each loop removes an equal share of the
-   * excess.
-   */
-  private void disconnectStalled(List<SendQueue> stalled) {
-    long excess = unsent.excess() / options.loops();
-    stalled.sort(Comparator.comparingLong(queue -> -queue.stalledNanos()));
-    for (int i = 0; i < stalled.size() && excess > 0; i++) {
-      excess -= stalled.get(i).unsentBytes();
-      stalled.get(i).reset();
-    }
   }
 
   /** Removes an element if it is finished. An element whose check fails stays in the set. */
@@ -360,10 +325,16 @@ public final class HttpLoop {
 
   void addConnection(Connection connection) {
     connections.add(connection);
+    connectionSweep.add(connection);
   }
 
   void removeConnection(Connection connection) {
     connections.remove(connection);
+    connectionSweep.remove(connection);
+  }
+
+  ConnectionSweep connectionSweep() {
+    return connectionSweep;
   }
 
   /** Moves the tasks from the inbox to {@link #tasks}, oldest first, and runs them. */
