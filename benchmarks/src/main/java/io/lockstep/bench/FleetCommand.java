@@ -59,8 +59,9 @@ final class FleetCommand implements Callable<Integer> {
       names = "--events",
       split = ",",
       description =
-          "in their order: rest, crash, failover (a crash of the leader), restart, outage"
-              + " (default: all but failover)")
+          "in their order: rest, crash, failover (a crash of the leader), restart, outage;"
+              + " roles puts all clients on one follower of Lockstep, measures each voter, and"
+              + " needs ss (default: rest, crash, restart, outage)")
   private List<Event> events = List.of(Event.REST, Event.CRASH, Event.RESTART, Event.OUTAGE);
 
   @Option(names = "--ttl", converter = Positive.class, description = "in seconds (default: 15)")
@@ -114,6 +115,9 @@ final class FleetCommand implements Callable<Integer> {
       throw new ParameterException(
           Objects.requireNonNull(spec).commandLine(),
           "--observers is 0 to " + OBSERVERS_MAX + ", and needs --kinds plain");
+    }
+    if (events.contains(Event.ROLES)) {
+      without = List.of(Product.ETCD, Product.ZOOKEEPER);
     }
     Path folder = Files.createTempDirectory(options.data(), "fleet");
     try {

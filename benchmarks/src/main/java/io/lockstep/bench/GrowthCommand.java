@@ -119,6 +119,6 @@ final class GrowthCommand implements Callable<Integer> {
             size,
             work,
             Figure.perSecond(result),
-            running.nodes.liveHeapMebibytes()));
+            running.nodes.liveHeapMebibytes(0)));
   }
 }

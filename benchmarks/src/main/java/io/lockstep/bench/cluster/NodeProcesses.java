@@ -20,6 +20,7 @@ public final class NodeProcesses implements AutoCloseable {
   private static final long MICROS_PER_TICK = 10_000;
 
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+([0-9]+) kB");
+  private static final Pattern WRITTEN = Pattern.compile("\nwrite_bytes: ([0-9]+)");
   private static final int STOP_SECONDS = 60;
 
   private final Cluster cluster;
@@ -106,6 +107,10 @@ public final class NodeProcesses implements AutoCloseable {
     return endedMicros + processes.values().stream().mapToLong(NodeProcesses::cpuMicros).sum();
   }
 
+  public long cpuMicros(int node) {
+    return cpuMicros(process(node));
+  }
+
   private static long cpuMicros(Process process) {
     // The name in parentheses may contain spaces. Fields 14 and 15 are the user and system time.
     String stat = read(process, "stat");
@@ -120,18 +125,33 @@ public final class NodeProcesses implements AutoCloseable {
 
   /** The resident memory of each node. */
   public LongStream memoryKibibytes() {
-    return processes.values().stream()
-        .map(process -> RESIDENT.matcher(read(process, "status")))
-        .filter(Matcher::find)
-        .mapToLong(resident -> Long.parseLong(resident.group(1)));
+    return processes.keySet().stream().mapToLong(this::memoryKibibytes);
   }
 
-  /** The size of the objects that the first node keeps, in MiB. The node must be a JVM. */
-  public double liveHeapMebibytes() throws IOException {
+  public long memoryKibibytes(int node) {
+    return number(node, "status", RESIDENT);
+  }
+
+  /** The bytes that a node has written to the disk. */
+  public long writtenBytes(int node) {
+    return number(node, "io", WRITTEN);
+  }
+
+  /** Zero if the file lacks the number, as it does while a process ends. */
+  private long number(int node, String file, Pattern pattern) {
+    Matcher found = pattern.matcher(read(process(node), file));
+    return found.find() ? Long.parseLong(found.group(1)) : 0;
+  }
+
+  public long pid(int node) {
+    return process(node).pid();
+  }
+
+  /** The size of the objects that a node keeps, in MiB. The node must be a JVM. */
+  public double liveHeapMebibytes(int node) throws IOException {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     // The command collects the garbage first. Its last line is: Total OBJECTS BYTES
-    String total =
-        Commands.run(jcmd, Long.toString(process(0).pid()), "GC.class_histogram").getLast();
+    String total = Commands.run(jcmd, Long.toString(pid(node)), "GC.class_histogram").getLast();
     return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)) / (double) (1 << 20);
   }
 

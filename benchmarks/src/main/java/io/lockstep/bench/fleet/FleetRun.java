@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Takes one fleet through some events on a new cluster, and prints a row for each. */
 public final class FleetRun {
@@ -27,7 +29,9 @@ public final class FleetRun {
     /** Stops and starts each node, as soon as the previous one serves. */
     RESTART,
     /** Kills all nodes, and starts them after a pause. */
-    OUTAGE
+    OUTAGE,
+    /** Measures each role. With this event, all clients use one follower from their start on. */
+    ROLES
   }
 
   private record Sample(
@@ -35,6 +39,7 @@ public final class FleetRun {
 
   private final RunningCluster running;
   private final FleetClients clients;
+  private final Fleet fleet;
   private final int size;
 
   /** A holder that an event harms stops within this time. */
@@ -43,6 +48,7 @@ public final class FleetRun {
   /** The voters and the observers. */
   private final int members;
 
+  private final @Nullable MemberCosts costs;
   private final Consumer<String> out;
 
   /** The memory of one node before the clients came. */
@@ -53,12 +59,15 @@ public final class FleetRun {
       FleetClients clients,
       Fleet fleet,
       int members,
+      @Nullable MemberCosts costs,
       Consumer<String> out) {
     this.running = running;
     this.clients = clients;
     this.size = fleet.size();
     this.ttlSeconds = fleet.ttlSeconds();
     this.members = members;
+    this.costs = costs;
+    this.fleet = fleet;
     this.out = out;
     this.emptyKibibytes = running.nodes.memoryKibibytes().sum() / members;
   }
@@ -91,8 +100,11 @@ public final class FleetRun {
       }
       boolean isEtcd = target.cluster() instanceof EtcdCluster;
       int perProcess = fleet.kind() == Kind.PLAIN ? FleetClients.PER_PROCESS : fleet.size();
-      try (FleetClients clients = new FleetClients(fleet, target.ports(), isEtcd, perProcess)) {
-        FleetRun run = new FleetRun(running, clients, fleet, members, out);
+      MemberCosts costs = events.contains(Event.ROLES) ? new MemberCosts(running) : null;
+      List<Integer> ports =
+          costs == null ? target.ports() : List.of(target.ports().get(costs.clientNode()));
+      try (FleetClients clients = new FleetClients(fleet, ports, isEtcd, perProcess)) {
+        FleetRun run = new FleetRun(running, clients, fleet, members, costs, out);
         boolean allHold = run.observe("start", run.sample(), fleet.arrivalSeconds());
         for (int i = 0; allHold && i < events.size(); i++) {
           allHold = run.cause(events.get(i), outageSeconds);
@@ -108,6 +120,10 @@ public final class FleetRun {
       case FAILOVER -> crash("crash of the leader", running.leader());
       case RESTART -> restart();
       case OUTAGE -> outage(outageSeconds);
+      case ROLES -> {
+        Objects.requireNonNull(costs).print(fleet, out);
+        yield true;
+      }
     };
   }
 
