@@ -38,6 +38,9 @@ jvm_flags=(
   -XX:G1MixedGCCountTarget=32
   -XX:G1HeapRegionSize=4m
   -XX:+UseCompactObjectHeaders
+  # If a user asks for huge pages and the kernel has none, the JVM would print a warning into the
+  # output of each command.
+  -Xlog:pagesize=off
   # Return the memory that the JIT compilers have freed. The C library would keep it.
   -XX:TrimNativeHeapInterval=10000
   # With another library than glibc, the JVM would print a warning into the output of each command.
