@@ -76,13 +76,13 @@ class UpgradeTest {
     assertEquals(200, awaitLeaderAndUpgrade(http, "{\"level\":2}").status());
     assertOnlyPlainGuardsWork(http);
     Response raised = awaitLeaderAndUpgrade(http, "");
-    assertEquals("{\"level\":9}", raised.json().toString());
+    assertEquals("{\"level\":10}", raised.json().toString());
     Waiting.until(
         "all members are at the level",
         () -> nodes.stream().allMatch(node -> node.coordinator.view().level() == Level.NEWEST));
-    Response again = http.post(UPGRADE, "{\"level\":9}");
-    assertEquals("{\"level\":9}", again.json().toString(), "the cluster has this level already");
-    Response unknown = http.post(UPGRADE, "{\"level\":10}");
+    Response again = http.post(UPGRADE, "{\"level\":10}");
+    assertEquals("{\"level\":10}", again.json().toString(), "the cluster has this level already");
+    Response unknown = http.post(UPGRADE, "{\"level\":11}");
     assertEquals(409, unknown.status(), unknown::text);
     assertEquals("[\"n1\",\"n2\",\"n3\"]", unknown.json().path("members").toString());
   }

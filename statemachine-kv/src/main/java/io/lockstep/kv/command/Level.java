@@ -11,7 +11,7 @@ package io.lockstep.kv.command;
  * object as the quota counts it.
  *
  * <pre>{@code
- * if (draft.level >= Level.NINTH) {
+ * if (draft.level >= Level.TENTH) {
  * // the new rule
  * } else {
  * // what earlier programs do
@@ -58,11 +58,20 @@ public final class Level {
   /** The rules of the eighth release, which added schedules and pauses of jobs. */
   public static final int EIGHTH = 8;
 
-  /** The rules that no release has yet, so they may still change. */
+  /** The rules of the ninth release, in which a pause excuses only the due times inside it. */
   public static final int NINTH = 9;
 
+  /** The rules that no release has yet, so they may still change. */
+  public static final int TENTH = 10;
+
   /** The highest level that this program supports. */
-  public static final int NEWEST = NINTH;
+  public static final int NEWEST = TENTH;
+
+  /**
+   * The lowest level at which a node serves clients: that of the previous release. The leader
+   * raises older data to this level first, so only the state machine knows the levels below it.
+   */
+  public static final int OLDEST_SERVED = NINTH;
 
   private Level() {}
 
@@ -78,6 +87,7 @@ public final class Level {
       case SEVENTH -> 17;
       case EIGHTH -> 18;
       case NINTH -> 19;
+      case TENTH -> 20;
       default -> throw new UnknownLevel(level);
     };
   }

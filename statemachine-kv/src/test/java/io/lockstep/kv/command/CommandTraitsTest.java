@@ -73,6 +73,7 @@ class CommandTraitsTest {
     assertEquals(16, Level.formatMax(Level.SIXTH));
     assertEquals(17, Level.formatMax(Level.SEVENTH));
     assertEquals(18, Level.formatMax(Level.EIGHTH));
+    assertEquals(19, Level.formatMax(Level.NINTH));
   }
 
   @Test
