@@ -80,7 +80,7 @@ final class AuthLogin {
       call.refuse(FAILED);
       return;
     }
-    BearerToken token = LoginTokens.create(view, user);
+    BearerToken token = BearerToken.create();
     call.coordinator()
         .submit(
             LoginTokens.store(view, user.name(), token.id(), token.hash()),

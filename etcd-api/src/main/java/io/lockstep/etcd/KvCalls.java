@@ -9,7 +9,6 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Needs;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Operation;
@@ -132,17 +131,10 @@ final class KvCalls {
     if (revision > view.revision()) {
       throw new EtcdException(EtcdError.FUTURE);
     }
-    if (view.level() >= Level.THIRD) {
-      long earlier = view.events().etcdCompaction();
-      if (revision < 0 || earlier > 0 && revision <= earlier) {
-        throw new EtcdException(EtcdError.COMPACTED);
-      }
-      return revision == 0 ? null : new Command.EtcdCompact(revision);
-    }
-    // A Compact command also removes the revision that it names, which must stay readable.
-    if (view.compactedRevision() > 0 && revision <= view.compactedRevision() + 1) {
+    long earlier = view.events().etcdCompaction();
+    if (revision < 0 || earlier > 0 && revision <= earlier) {
       throw new EtcdException(EtcdError.COMPACTED);
     }
-    return revision <= 1 ? null : new Command.Compact(revision - 1);
+    return revision == 0 ? null : new Command.EtcdCompact(revision);
   }
 }

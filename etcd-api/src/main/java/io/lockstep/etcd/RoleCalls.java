@@ -11,7 +11,6 @@ import io.lockstep.etcd.proto.AuthRoleGrantPermissionRequest;
 import io.lockstep.etcd.proto.AuthRoleListResponse;
 import io.lockstep.etcd.proto.AuthRoleRevokePermissionRequest;
 import io.lockstep.etcd.proto.Permission;
-import io.lockstep.http.auth.LongKeys;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
 import io.lockstep.kv.command.AccessChange;
@@ -160,6 +159,18 @@ final class RoleCalls {
     }
   }
 
+  /** A bound of {@code range} that is too long for a permission; null for none. */
+  private static @Nullable Bytes longBound(KeyRange range) {
+    // Clients append a zero byte to a key to name the next possible key.
+    int bytesMax = Limits.NAME_BYTES_MAX + 1;
+    if (range.from().length() > bytesMax) {
+      return range.from();
+    }
+    Bytes end = range.end();
+    boolean isLong = end != null && end.length() > bytesMax;
+    return isLong && !range.equals(KeyRange.of(range.from())) ? end : null;
+  }
+
   static void grant(EtcdCall call, AuthRoleGrantPermissionRequest request) {
     AuthCalls.change(call, table -> grant(table, request));
   }
@@ -173,7 +184,7 @@ final class RoleCalls {
       throw new EtcdException(PERMISSION_MISSING);
     }
     KeyRange names = EtcdRange.range(request.getPerm().getKey(), request.getPerm().getRangeEnd());
-    Bytes bound = LongKeys.longBound(names);
+    Bytes bound = longBound(names);
     if (bound != null) {
       throw EtcdKeys.tooLong("key in a permission", bound, Limits.NAME_BYTES_MAX);
     }

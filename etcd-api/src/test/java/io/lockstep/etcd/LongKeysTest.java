@@ -14,14 +14,12 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.HttpOptions.Sizes;
 import io.lockstep.kv.command.Level;
-import io.lockstep.raft.NodeId;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.util.Arrays;
@@ -129,31 +127,6 @@ class LongKeysTest {
     String refusal = http.post("/v3/auth/role/grant", grant, token).text();
     assertTrue(refusal.contains("a key in a permission is 1 to 1024 bytes"), refusal);
     assertEquals(422, http.put("/v1/quotas/prefixes/" + key, "{\"keys\":1}").status());
-  }
-
-  @Test
-  void belowTheFourthLevelLongKeysAreRefusedBeforeTheLog() throws IOException {
-    NodeId id = new NodeId("n1");
-    try (HttpTestNode node =
-        HttpTestNode.atFirstLevel(id, List.of(id), new TestNetwork()).start()) {
-      Waiting.until("a leader", () -> node.coordinator.status().leader() != null);
-      RawHttpClient old = node.client();
-      String longest = "k".repeat(1_024);
-      String key = longest + "kk";
-      for (Response refused :
-          List.of(
-              old.put("/v1/kv/" + longest + "k", ""),
-              old.post("/v1/touch/" + key, ""),
-              old.post("/v1/txn", "{\"then\":[{\"get\":\"" + key + "\"}]}"),
-              call(old, "kv/put", "{'key':'%s'}", key),
-              call(old, "kv/deleterange", "{'key':'YQ==','range_end':'%s'}", key),
-              call(old, "kv/txn", "{'failure':[{'request_put':{'key':'%s'}}]}", key),
-              call(old, "lock/lock", "{'name':'%s'}", longest))) {
-        assertTrue(refused.text().contains("raise the cluster to level 4"), refused::text);
-      }
-      assertEquals(201, old.put("/v1/kv/" + longest, "").status());
-      assertEquals(200, call(old, "kv/deleterange", "{'key':'%s'}", longest + "\0").status());
-    }
   }
 
   private static Response call(RawHttpClient client, String name, String message, String key)

@@ -24,11 +24,6 @@ public record ClientPorts(
   public static final ClientPorts NONE =
       new ClientPorts("", "", "", false, false, TreeLimits.DATA_BYTES_MAX, 0);
 
-  /** The limit that holds in a cluster at this level. */
-  public int requestBytesMaxAt(int level) {
-    return Math.min(requestBytesMax, TreeLimits.dataBytesMax(level));
-  }
-
   void write(ByteWriter out) {
     out.text(plain).text(zooKeeperTls).text(zooKeeperPlain).bool(servesSasl).bool(requiresSasl);
     out.i32(requestBytesMax).i32(timeoutMillisMax);

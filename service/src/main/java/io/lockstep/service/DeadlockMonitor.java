@@ -3,7 +3,6 @@ package io.lockstep.service;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Cycle;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.lock.DeadlockSearch;
@@ -69,9 +68,7 @@ final class DeadlockMonitor {
     if (mayBreak && parts.raft().status().isLeader()) {
       result.breakable().forEach(this::submitBreak);
       KvView view = parts.views().get();
-      if (view.level() >= Level.SEVENTH) {
-        result.lasting().stream().filter(view.contention()::lacks).forEach(this::submitBreak);
-      }
+      result.lasting().stream().filter(view.contention()::lacks).forEach(this::submitBreak);
     }
     parts.service().executeAfter(PAUSE_NANOS + steps * PAUSE_NANOS_PER_STEP, this::begin);
   }

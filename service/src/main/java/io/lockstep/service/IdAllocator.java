@@ -6,7 +6,6 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Failure.Forbidden;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Request;
@@ -143,8 +142,7 @@ final class IdAllocator {
    */
   private boolean needsOwnEntry(IdRequest request) {
     KvView view = parts.views().get();
-    return view.level() >= Level.FOURTH
-        && view.usage().quotas().get(QuotaSubject.user(request.request().author())) != null
+    return view.usage().quotas().get(QuotaSubject.user(request.request().author())) != null
         && (request.take().count() > BLOCK_IDS / 10
             || view.sequence(request.take().name()).since() == 0);
   }

@@ -3,7 +3,6 @@ package io.lockstep.service;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.AddPart;
 import io.lockstep.kv.command.CommandTraits;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.TreeResult;
@@ -41,9 +40,7 @@ final class SubmissionInParts {
   }
 
   void begin() {
-    if (CommandTraits.of(command).allowsParts()
-        && payload.length() <= AddPart.TOTAL_BYTES_MAX
-        && node.views().get().level() >= Level.SIXTH) {
+    if (CommandTraits.of(command).allowsParts() && payload.length() <= AddPart.TOTAL_BYTES_MAX) {
       submit(node.nonces().getAsLong(), 0);
     } else {
       refuse(RequestRefusal.TOO_LARGE);

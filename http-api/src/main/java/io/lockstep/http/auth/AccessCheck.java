@@ -4,7 +4,6 @@ import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.Needs;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.CommandTraits;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -25,11 +24,6 @@ public sealed interface AccessCheck {
   /** Whether these permissions are enforced regardless of the {@code AuthMode}. */
   default boolean isAlwaysEnforced() {
     return false;
-  }
-
-  /** The lowest level of the cluster at which the request is possible. */
-  default int level() {
-    return Level.FIRST;
   }
 
   /** The permission that the response names if the client lacks {@code missing}. */
@@ -85,11 +79,6 @@ public sealed interface AccessCheck {
     @Override
     public boolean isAlwaysEnforced() {
       return traits.isAlwaysEnforced();
-    }
-
-    @Override
-    public int level() {
-      return traits.level();
     }
   }
 

@@ -4,7 +4,6 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.User;
@@ -18,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Creates the tokens of logins, and extends those that are in use. Some clients, such as Patroni,
- * do not log in again when a renewal of their lease is refused. Thread-safe.
+ * Stores the tokens of logins, and extends those that are in use. Some clients, such as Patroni, do
+ * not log in again when a renewal of their lease is refused. Thread-safe.
  *
  * <p>An extension adds the same token again, which also makes it the user's newest. The command
  * fails if users or roles have changed meanwhile, so it cannot bring back a revoked token.
@@ -48,19 +47,6 @@ public final class LoginTokens {
   public LoginTokens(Coordinator coordinator) {
     this.coordinator = coordinator;
     this.pauseEndNanos = new AtomicLong(coordinator.clock().nanoTime());
-  }
-
-  /** Creates the token for a login of {@code user}. */
-  public static BearerToken create(KvView view, User user) {
-    BearerToken fresh = BearerToken.create();
-    if (view.level() >= Level.THIRD) {
-      return fresh;
-    }
-    // At lower levels, the state machine replaces a token only if the new one has the same id.
-    AccessToken replaced =
-        AccessToken.replacedByLogin(
-            user.tokens().stream().filter(old -> old.isValidAt(view.clusterTimeMillis())).toList());
-    return replaced == null ? fresh : new BearerToken(replaced.id(), fresh.secret());
   }
 
   /**

@@ -4,7 +4,6 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Times;
 import io.lockstep.http.request.Utf8;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.BackupSchedule.Backup;
@@ -17,11 +16,8 @@ import java.util.List;
 final class BackupFields {
   private BackupFields() {}
 
-  /** Writes the field {@code backups}, at the levels that record schedules. */
+  /** Writes the field {@code backups}. */
   static void write(JsonWriter json, KvView view, long wallMillis) {
-    if (view.level() < Level.FIFTH) {
-      return;
-    }
     Moment now = new Moment(wallMillis, view.clusterTimeMillis());
     json.name("backups").beginArray();
     MapCursor<String, BackupSchedule> cursor = view.backups().cursor();

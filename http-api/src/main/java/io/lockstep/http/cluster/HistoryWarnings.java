@@ -4,19 +4,16 @@ import io.lockstep.http.quotas.HistorySamples;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.KeyRange;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
-import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.watch.Event;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Warns if the history is shorter than configured, or if prefixes have a default budget. */
+/** Warns if the history is shorter than configured. */
 final class HistoryWarnings {
   private static final int WRITERS_MAX = 4;
   private static final long BUDGET_MILLIS = 600_000;
@@ -29,34 +26,20 @@ final class HistoryWarnings {
    * @param reader the permissions of the client; null if it may see everything
    */
   static List<String> of(KvView view, @Nullable Authorization reader) {
-    List<String> warnings = new ArrayList<>();
     long shortfall = view.historyShortfallMillis();
-    if (shortfall > 0) {
-      warnings.add(
-          (view.events().grantsCompacted() > view.compactedRevision()
-                  ? "The history of locks"
-                  : "The history")
-              + " reaches back only "
-              + (view.limits().historyMillisExpected() - shortfall) / 1_000
-              + " s, but history_age_max is "
-              + view.limits().historyMillisMax() / 1_000
-              + " s: older changes did not fit into a quarter of the quota. "
-              + advice(view, reader));
+    if (shortfall <= 0) {
+      return List.of();
     }
-    if (view.level() == Level.FOURTH && hasPrefixWithoutBudget(view)) {
-      warnings.add(
-          "At level 4, a prefix with a quota has a default budget for history, which can slow its"
-              + " writes. To remove the default, start all members with version 0.5.0 or later,"
-              + " and run 'lockstep upgrade'.");
-    }
-    return warnings;
-  }
-
-  /** Whether level 4 gives a prefix the default budget. */
-  static boolean hasPrefixWithoutBudget(KvView view) {
-    return view.usage().quotas().all().stream()
-        .filter(quota -> quota.subject().kind() == QuotaSubject.Kind.PREFIX)
-        .anyMatch(quota -> !quota.limits().containsKey(QuotaLimit.HISTORY_BYTES));
+    return List.of(
+        (view.events().grantsCompacted() > view.compactedRevision()
+                ? "The history of locks"
+                : "The history")
+            + " reaches back only "
+            + (view.limits().historyMillisExpected() - shortfall) / 1_000
+            + " s, but history_age_max is "
+            + view.limits().historyMillisMax() / 1_000
+            + " s: older changes did not fit into a quarter of the quota. "
+            + advice(view, reader));
   }
 
   private static String advice(KvView view, @Nullable Authorization reader) {

@@ -13,11 +13,6 @@ public final class JoinUserAgent {
 
   private static final String PREFIX = "lockstep-node/";
 
-  /**
-   * The prefix of the JDK HTTP client's default {@code User-Agent}, which the first release sends.
-   */
-  private static final String FIRST_RELEASE = "Java-http-client/";
-
   private JoinUserAgent() {}
 
   /**
@@ -26,9 +21,6 @@ public final class JoinUserAgent {
    * another client must check the member's version.
    */
   public static int levelMax(@Nullable String userAgent) {
-    if (userAgent != null && userAgent.startsWith(FIRST_RELEASE)) {
-      return Level.FIRST;
-    }
     if (userAgent == null || !userAgent.matches(PREFIX + "\\d{1,6}")) {
       return Integer.MAX_VALUE;
     }

@@ -12,7 +12,6 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Need;
@@ -33,12 +32,10 @@ public final class LimitsResource {
   private record Range(long min, long max) {}
 
   private final Mutations mutations;
-  private final Coordinator coordinator;
   private final Reads reads;
 
   public LimitsResource(Coordinator coordinator, Mutations mutations, Reads reads) {
     this.mutations = mutations;
-    this.coordinator = coordinator;
     this.reads = reads;
   }
 
@@ -60,7 +57,7 @@ public final class LimitsResource {
           JsonBody json = JsonBody.parse(body);
           mutations.submit(
               exchange,
-              new Command.SetLimits(changes(json, coordinator.view().level())),
+              new Command.SetLimits(changes(json)),
               json,
               (x, applied, result) ->
                   show(
@@ -78,7 +75,7 @@ public final class LimitsResource {
     exchange.answer(200, revision, json.field("revision", revision).end());
   }
 
-  private static SortedMap<Limit, Long> changes(JsonBody json, int level) {
+  private static SortedMap<Limit, Long> changes(JsonBody json) {
     SortedMap<Limit, Long> changes = new TreeMap<>();
     for (Limit limit : Limit.values()) {
       String name = limit.text();
@@ -91,7 +88,7 @@ public final class LimitsResource {
     if (changes.isEmpty()) {
       throw JsonBody.bad(Limit.QUOTA_BYTES.text(), "or another limit is required");
     }
-    changes.forEach((limit, value) -> requireInRange(limit, value, level));
+    changes.forEach((limit, value) -> requireInRange(limit, value));
     return changes;
   }
 
@@ -99,8 +96,8 @@ public final class LimitsResource {
     return name.contains("bytes") ? json.size(name, ABSENT) : json.number(name, 0, ABSENT);
   }
 
-  private static void requireInRange(Limit limit, long value, int level) {
-    Range range = rangeOf(limit, level);
+  private static void requireInRange(Limit limit, long value) {
+    Range range = rangeOf(limit);
     if (value >= range.min && value <= range.max) {
       return;
     }
@@ -115,12 +112,9 @@ public final class LimitsResource {
             .with("limit", value < range.min ? range.min : range.max));
   }
 
-  private static Range rangeOf(Limit limit, int level) {
+  private static Range rangeOf(Limit limit) {
     return switch (limit) {
-      case VALUE_BYTES_MAX ->
-          new Range(
-              1 << 10,
-              level < Level.THIRD ? Limits.SMALL_VALUE_BYTES_MAX : Limits.LARGE_VALUE_BYTES_MAX);
+      case VALUE_BYTES_MAX -> new Range(1 << 10, Limits.LARGE_VALUE_BYTES_MAX);
       case HISTORY_REVISIONS_MIN -> new Range(10_000, 1_000_000_000);
       case HISTORY_AGE_MAX, IDLE_LOCK_AGE_MAX -> new Range(MINUTE, 30 * DAY);
       case QUOTA_BYTES -> new Range(1 << 20, 1L << 40);
@@ -128,9 +122,7 @@ public final class LimitsResource {
       case LEASE_TTL_MIN -> new Range(1_000, TimeToLive.TTL_MILLIS_DEFAULT);
       case LEASE_TTL_MAX ->
           new Range(TimeToLive.TTL_MILLIS_DEFAULT, Limits.LEASE_TTL_MILLIS_HIGHEST);
-      case KEYS_OF_RANGE_DELETE_MAX ->
-          new Range(
-              1, level < Level.FOURTH ? Limits.SMALL_RANGE_KEYS_MAX : Limits.LARGE_RANGE_KEYS_MAX);
+      case KEYS_OF_RANGE_DELETE_MAX -> new Range(1, Limits.LARGE_RANGE_KEYS_MAX);
       case KEYS_ON_LEASE_MAX, WAITERS_ON_LOCK_MAX -> new Range(1, 10_000);
       case IDLE_LOCKS_MAX, STORED_ANSWERS_MAX -> new Range(1_000, 10_000_000);
       case SERVER_SILENCE_MAX -> new Range(3_000, 5 * MINUTE);

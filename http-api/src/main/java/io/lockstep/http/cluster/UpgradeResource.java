@@ -79,12 +79,8 @@ public final class UpgradeResource {
   /**
    * Returns the highest level that all members support. If the cluster already has that level,
    * returns the next one, if any, so that the response names the members that do not support it.
-   * Passes over level 4 if that would give a prefix the default budget for history.
    */
   static int highest(KvView view, int supported) {
-    if (supported == Level.FOURTH && HistoryWarnings.hasPrefixWithoutBudget(view)) {
-      return Level.FIFTH;
-    }
     return supported > view.level() ? supported : Math.min(view.level() + 1, Level.NEWEST);
   }
 

@@ -3,7 +3,6 @@ package io.lockstep.http.keys;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
-import io.lockstep.http.request.LockProblems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.ShardFields;
 import io.lockstep.http.resource.Keys;
@@ -87,7 +86,6 @@ public final class ChangesResource {
     if (kind == ObjectKind.KEY || kind == ObjectKind.SHARD) {
       return new Names(kind, names);
     }
-    LockProblems.requireTimes(view.level());
     return new GrantChanges(view, kind, names);
   }
 

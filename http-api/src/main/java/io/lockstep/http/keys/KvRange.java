@@ -124,7 +124,7 @@ final class KvRange {
     }
     json.endArray().field("count", found.count());
     if (found.more()) {
-      Keys.writeNext(json, view, lastOf(found.items()));
+      Keys.writeNext(json, lastOf(found.items()));
     }
     json.field("more", found.more()).field("revision", revision).end();
     exchange.answer(200, view.revision(), json);
@@ -151,7 +151,7 @@ final class KvRange {
     json.endArray();
     Bytes next = listing.next();
     if (next != null) {
-      Keys.writeNext(json, view, next);
+      Keys.writeNext(json, next);
     }
     json.field("more", next != null).field("revision", revision).end();
     exchange.answer(200, view.revision(), json);

@@ -52,9 +52,7 @@ record PastRevision(long revision, long timeMillis) {
     long oldest = view.events().oldestTimeMillis();
     Problem problem =
         oldest == 0
-            ? Problem.of(
-                ProblemCode.COMPACTED,
-                "revisions have no times below level 3: use a revision, or finish the upgrade")
+            ? Problem.of(ProblemCode.COMPACTED, "no revision has a time yet: use a revision")
             : Problem.of(
                     ProblemCode.COMPACTED,
                     "the history does not reach back to "

@@ -93,7 +93,7 @@ final class RangeLines {
         .field("more", found.more())
         .field("revision", revision);
     if (found.more() && after != null) {
-      Keys.writeNext(json, view, after);
+      Keys.writeNext(json, after);
     }
     json.end().plain("\n");
   }

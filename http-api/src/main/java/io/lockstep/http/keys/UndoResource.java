@@ -8,7 +8,6 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.Mutations;
@@ -19,8 +18,6 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.UndoSteps;
 import io.lockstep.kv.apply.UndoneKeys;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.Failure;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.key.Differences;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Revision;
@@ -58,9 +55,6 @@ public final class UndoResource {
         (x, view) -> {
           RevertTarget.requireInHistory(view, revision);
           boolean inSteps = allowsSteps && view.undoSteps(revision).areSeveral();
-          if (inSteps && view.level() < Level.FIFTH) {
-            throw new ProblemException(Problems.of(new Failure.LevelTooLow(Level.FIFTH), null));
-          }
           Command.Undo first = new Command.Undo(revision, inSteps ? 0 : Command.Undo.WHOLE);
           Iterator<Differences> steps = new Steps(x, view, first);
           new RevertPreview(

@@ -18,7 +18,7 @@ final class GrantReportFields {
   /**
    * Writes the fields into an open object. Omits the lost grants that the client may not read.
    *
-   * @param report null if the cluster's level has no reports
+   * @param report null if the result has no report
    * @param reader null if the client may read everything
    */
   static void write(JsonWriter json, @Nullable GrantReport report, @Nullable Authorization reader) {

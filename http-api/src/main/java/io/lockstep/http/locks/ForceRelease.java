@@ -52,7 +52,7 @@ final class ForceRelease {
     long token = query.number("token", 1, TOKEN_MAX, 0);
     query.finish();
     LockForce force = new LockForce(name, token, reason);
-    RequestKey key = RequestKeys.of(exchange, coordinator.view(), Bytes.EMPTY);
+    RequestKey key = RequestKeys.of(exchange, Bytes.EMPTY);
     exchange
         .access()
         .whenAllowed(

@@ -6,19 +6,14 @@ import io.lockstep.http.request.Digits;
 import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Intent;
 import io.lockstep.kv.command.LeaseId;
-import io.lockstep.kv.command.Level;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/**
- * Reads the {@link Intent} of a request. It is in headers, which older nodes ignore, so a client
- * sends the same request to every node. A cluster below level 6 ignores them too.
- */
+/** Reads the {@link Intent} of a request from its headers. */
 final class IntentHeaders {
   private static final CharSequence HOLDING = HttpHeaders.createOptimized("Lockstep-Holding");
   private static final CharSequence ON_DEADLOCK =
@@ -28,10 +23,8 @@ final class IntentHeaders {
 
   private IntentHeaders() {}
 
-  static Intent read(Exchange exchange, KvView view) {
-    Intent intent =
-        new Intent(holding(exchange), failsOnDeadlock(exchange), maxHoldMillis(exchange));
-    return view.level() < Level.SIXTH ? Intent.NONE : intent;
+  static Intent read(Exchange exchange) {
+    return new Intent(holding(exchange), failsOnDeadlock(exchange), maxHoldMillis(exchange));
   }
 
   private static List<Intent.HeldGrant> holding(Exchange exchange) {

@@ -15,7 +15,6 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.JobName;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.map.MapCursor;
@@ -90,7 +89,7 @@ public final class JobsResource {
     if (more) {
       json.field("next", PageCursor.of(last));
     }
-    json.field("recording", view.level() >= Level.SEVENTH);
+    json.field("recording", true);
     json.field("full", isFull(view, exchange.identity().user())).field("now", Times.text(now));
     exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
   }
@@ -98,8 +97,7 @@ public final class JobsResource {
   private static boolean isFull(KvView view, String user) {
     long quotaBytes = view.limits().quotaBytes();
     return !view.jobs().hasRoom(quotaBytes, user, false)
-        && (view.level() < Level.EIGHTH
-            || view.jobs().replaceable(quotaBytes, user, false) == null);
+        && view.jobs().replaceable(quotaBytes, user, false) == null;
   }
 
   public void show(Exchange exchange) {

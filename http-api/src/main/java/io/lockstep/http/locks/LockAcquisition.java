@@ -107,7 +107,7 @@ final class LockAcquisition {
     if (options.signed()) {
       grants.requireKey();
     }
-    RequestKey key = RequestKeys.of(exchange, coordinator.view(), json);
+    RequestKey key = RequestKeys.of(exchange, json);
     boolean durable = options.queueTtlMillis() > 0;
     // A durable ticket stays queued even when no request is waiting for it, so the command itself
     // does not wait. Instead, this node polls the ticket for as long as the client waits.
@@ -122,7 +122,7 @@ final class LockAcquisition {
             durable || key != null,
             coordinator.nonce(),
             waitMillis > 0,
-            IntentHeaders.read(exchange, coordinator.view()));
+            IntentHeaders.read(exchange));
     exchange
         .access()
         .whenAllowed(
@@ -148,7 +148,7 @@ final class LockAcquisition {
             exchange
                 .identity()
                 .request(key, command)
-                .with(RunHeaders.read(exchange, coordinator.view()).with(options.due())),
+                .with(RunHeaders.read(exchange).with(options.due())),
             command,
             durable
                 ? deadline - TimeUnit.MILLISECONDS.toNanos(options.request().waitMillis())

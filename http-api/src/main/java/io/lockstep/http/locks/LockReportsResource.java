@@ -1,7 +1,6 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.LockProblems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.resource.Reads;
@@ -70,7 +69,6 @@ public final class LockReportsResource {
       throw Query.bad("until_time", "must be later than since_time");
     }
     return view -> {
-      LockProblems.requireTimes(view.level());
       SpanScan.Report report =
           isTimeline
               ? new Timeline(since, until == 0 ? SpanScan.nowMillis(view) : until, limit, byName)

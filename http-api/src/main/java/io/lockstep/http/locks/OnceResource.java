@@ -98,7 +98,7 @@ public final class OnceResource {
           ScheduleFields schedule = ScheduleFields.read(json);
           Bytes period = period(json, schedule != null);
           long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
-          long maxHold = IntentHeaders.read(exchange, coordinator.view()).maxHoldMillis();
+          long maxHold = IntentHeaders.read(exchange).maxHoldMillis();
           json.finish();
           mutations.submit(
               exchange,

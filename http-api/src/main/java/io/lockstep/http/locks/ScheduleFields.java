@@ -23,10 +23,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The schedule in the body of a claim or an acquire. It is in fields, and not in headers, so that
- * an older node refuses it.
- */
+/** The schedule in the body of a claim or an acquire. */
 record ScheduleFields(DueTime due, Timetable times) {
   private static final long GRACE_MILLIS_DEFAULT = 600_000;
   private static final long GRACE_MILLIS_MIN = 1_000;

@@ -191,7 +191,7 @@ final class UsageReport {
     return switch (limit) {
       case KEYS, BYTES, LEASES, LOCKS, STORED_ANSWERS, WATCHES -> true;
       case REQUESTS_PER_SECOND -> false;
-      case HISTORY_BYTES -> quota != null && view.level() >= limit.level();
+      case HISTORY_BYTES -> quota != null;
       case OBJECT_BYTES, OPEN_REQUESTS -> quota != null && quota.limits().containsKey(limit);
     };
   }

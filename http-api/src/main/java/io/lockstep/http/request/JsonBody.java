@@ -136,9 +136,7 @@ public final class JsonBody {
     }
     if (value.isIntegralNumber()) {
       long integer = value.longValue();
-      // Version 0.1.0 accepts -2^63 as a number and reads it correctly, so clients may send it.
-      boolean inRange =
-          (integer >= -EXACT_MAX && integer <= EXACT_MAX) || integer == Long.MIN_VALUE;
+      boolean inRange = integer >= -EXACT_MAX && integer <= EXACT_MAX;
       return value.canConvertToLong() && inRange ? integer : null;
     }
     double number = value.isNumber() ? value.doubleValue() : Double.NaN;

@@ -3,7 +3,6 @@ package io.lockstep.http.request;
 import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.HolderInfo;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockBusyReason;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
@@ -188,12 +187,5 @@ public final class LockProblems {
         "deadlock: "
             + CycleText.of(cycle, isVisible)
             + ". Release your grants before you try again");
-  }
-
-  /** Throws unless a cluster at this level records the times of waits and grants. */
-  public static void requireTimes(int level) {
-    if (level < Level.SIXTH) {
-      throw new ProblemException(Problems.of(new Failure.LevelTooLow(Level.SIXTH), null));
-    }
   }
 }

@@ -11,10 +11,7 @@ import java.util.Base64;
  * characters in a query.
  */
 public final class PageCursor {
-  /**
-   * Marks an encoded key. A node that does not know this prefix treats the cursor as a key. The
-   * prefix sorts before most keys, so such a node repeats keys instead of skipping them.
-   */
+  /** Marks an encoded key. */
   private static final Bytes PREFIX = Bytes.utf8("-b64-");
 
   private static final String PLAIN_PUNCTUATION = "-._~/:@,";

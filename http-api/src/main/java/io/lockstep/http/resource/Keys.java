@@ -14,7 +14,6 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyRecord;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.ShardLimits;
 import io.lockstep.raft.bytes.Bytes;
@@ -111,14 +110,9 @@ public final class Keys {
 
   /**
    * Writes the field {@code next} into an open object. The next page begins after the key {@code
-   * last}. While the cluster is at the first level, the client may request that page from a member
-   * that runs the first release. Such a member accepts only a key, not a {@link PageCursor}.
+   * last}.
    */
-  public static void writeNext(JsonWriter json, KvView view, Bytes last) {
-    if (view.level() == Level.FIRST) {
-      json.key("next", last);
-      return;
-    }
+  public static void writeNext(JsonWriter json, Bytes last) {
     json.field("next", PageCursor.of(last));
     if (!Utf8.valid(last)) {
       json.key("next", last);

@@ -42,8 +42,7 @@ public final class Mutations {
 
   /** Submits the command of a request whose body is a value or empty. */
   public void submit(Exchange exchange, Command command, Bytes body, Rendering rendering) {
-    submitKeyed(
-        exchange, command, RequestKeys.of(exchange, coordinator.view(), body), null, rendering);
+    submitKeyed(exchange, command, RequestKeys.of(exchange, body), null, rendering);
   }
 
   /** Submits the command of a request with a JSON body. */
@@ -58,8 +57,7 @@ public final class Mutations {
       JsonBody json,
       @Nullable DueTime due,
       Rendering rendering) {
-    submitKeyed(
-        exchange, command, RequestKeys.of(exchange, coordinator.view(), json), due, rendering);
+    submitKeyed(exchange, command, RequestKeys.of(exchange, json), due, rendering);
   }
 
   private void submitKeyed(
@@ -68,7 +66,7 @@ public final class Mutations {
       @Nullable RequestKey key,
       @Nullable DueTime due,
       Rendering rendering) {
-    RunInfo run = RunHeaders.read(exchange, coordinator.view()).with(due);
+    RunInfo run = RunHeaders.read(exchange).with(due);
     exchange
         .access()
         .whenAllowed(

@@ -5,8 +5,6 @@ import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.IdempotencyKey;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.http.HttpHeaders;
@@ -22,26 +20,24 @@ public final class RequestKeys {
   private RequestKeys() {}
 
   /** The key of a request whose body is a value or empty; null if the request has no key. */
-  public static @Nullable RequestKey of(Exchange exchange, KvView view, Bytes body) {
+  public static @Nullable RequestKey of(Exchange exchange, Bytes body) {
     String contentType = exchange.single(HttpHeaders.CONTENT_TYPE);
-    return of(exchange, view, body, () -> meaningDigest(exchange, contentType, body));
+    return of(exchange, body, () -> meaningDigest(exchange, contentType, body));
   }
 
   /** The key of a request with a JSON body; null if the request has no key. */
-  public static @Nullable RequestKey of(Exchange exchange, KvView view, JsonBody json) {
-    return of(
-        exchange, view, json.sent(), () -> meaningDigest(exchange, "json", json.normalForm()));
+  public static @Nullable RequestKey of(Exchange exchange, JsonBody json) {
+    return of(exchange, json.sent(), () -> meaningDigest(exchange, "json", json.normalForm()));
   }
 
   private static @Nullable RequestKey of(
-      Exchange exchange, KvView view, Bytes sent, Supplier<Bytes> meaningDigest) {
+      Exchange exchange, Bytes sent, Supplier<Bytes> meaningDigest) {
     String header = exchange.single(HeaderNames.IDEMPOTENCY_KEY);
     if (header == null) {
       return null;
     }
     Bytes text = IdempotencyKey.parse(header);
-    // Compute this digest as the first release does, so that a retry is recognized even if the
-    // first attempt was sent before an upgrade.
+    // Stored answers hold both digests, so all versions must compute them in the same way.
     Bytes digest =
         IdempotencyKey.digest(
             Arrays.asList(
@@ -53,9 +49,8 @@ public final class RequestKeys {
                 GuardHeaders.text(exchange::headers),
                 exchange.single(HttpHeaders.CONTENT_TYPE)),
             sent);
-    // Members that support only the first level would not compare the second digest.
-    Bytes digests = view.level() > Level.FIRST ? concatenate(digest, meaningDigest.get()) : digest;
-    return new RequestKey(exchange.identity().user(), text, digests);
+    return new RequestKey(
+        exchange.identity().user(), text, concatenate(digest, meaningDigest.get()));
   }
 
   /** The digest of the normalized request. Equivalent requests have the same digest. */

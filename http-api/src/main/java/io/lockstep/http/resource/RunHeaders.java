@@ -8,18 +8,13 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.RunInfo;
 import io.lockstep.kv.command.RunResult;
 import io.vertx.core.http.HttpHeaders;
 import java.net.URLDecoder;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the {@link RunInfo} of a request. It is in headers, which older nodes ignore. A cluster
- * below level 7 ignores them too.
- */
+/** Reads the {@link RunInfo} of a request from its headers. */
 public final class RunHeaders {
   private static final CharSequence JOB = HttpHeaders.createOptimized("Lockstep-Job");
   private static final CharSequence SCHEDULE = HttpHeaders.createOptimized("Lockstep-Schedule");
@@ -31,7 +26,7 @@ public final class RunHeaders {
 
   private RunHeaders() {}
 
-  public static RunInfo read(Exchange exchange, KvView view) {
+  public static RunInfo read(Exchange exchange) {
     String job = exchange.single(JOB);
     String waiting = exchange.single(WAITING);
     if (waiting != null && !isTrue(waiting)) {
@@ -52,10 +47,7 @@ public final class RunHeaders {
     if (schedule != null && !schedule.strip().equalsIgnoreCase("none")) {
       throw bad(SCHEDULE, "must be none, or be omitted: a schedule goes into the field 'cron'");
     }
-    if (view.level() < Level.SEVENTH) {
-      return RunInfo.NONE;
-    }
-    return schedule != null && view.level() >= Level.NINTH ? info.withdrawingSchedule() : info;
+    return schedule != null ? info.withdrawingSchedule() : info;
   }
 
   private static boolean isTrue(String text) {

@@ -8,7 +8,6 @@ import io.lockstep.http.auth.TokenVerifier;
 import io.lockstep.http.request.Utf8;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.User;
 import io.lockstep.service.Coordinator;
@@ -33,15 +32,11 @@ public final class Authenticator {
 
   /** Identifies the client of a request, using the current state of this node. */
   Caller identify(Exchange exchange) {
-    KvView view = coordinator.view();
-    if (view.level() == Level.FIRST) {
-      return Caller.ANONYMOUS;
-    }
     if (exchange.serverContext().forAdministrator()) {
       return Caller.of(Principal.ADMINISTRATOR, "admin.sock");
     }
     String header = exchange.identity().authorization();
-    Caller owner = header == null ? null : tokenUsers.identify(view, header);
+    Caller owner = header == null ? null : tokenUsers.identify(coordinator.view(), header);
     if (owner != null) {
       return owner;
     }

@@ -1,14 +1,12 @@
 package io.lockstep.http.server;
 
 import io.lockstep.http.auth.AccessCheck;
-import io.lockstep.http.auth.LongKeys;
 import io.lockstep.http.auth.Permissions;
 import io.lockstep.http.auth.RefusedRequests;
 import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.AppliedResults;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.IdempotencyKey;
-import io.lockstep.http.request.KeyProblems;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
@@ -16,12 +14,12 @@ import io.lockstep.kv.KnownRequest;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.Invariant;
-import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -162,11 +160,10 @@ public final class RequestAccess {
 
   /** The error if the request needs a level above {@code level}; null if it does not. */
   private static @Nullable Problem levelRefusal(int level, AccessCheck check) {
-    if (level < check.level()) {
-      return Problems.of(new LevelTooLow(check.level()), null);
-    }
-    Bytes key = LongKeys.refusedAt(level, check);
-    return key == null ? null : KeyProblems.needsHigherLevel(key);
+    return check instanceof AccessCheck.ForCommand(_, CommandTraits traits)
+            && level < traits.level()
+        ? Problems.of(new LevelTooLow(traits.level()), null)
+        : null;
   }
 
   /** As {@link #require}, but does not record that the request has passed the check. */

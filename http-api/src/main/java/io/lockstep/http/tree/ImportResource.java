@@ -79,11 +79,7 @@ public final class ImportResource {
         exchange,
         List.of(),
         reader -> {
-          AccessCheck check = new AccessCheck.ForCommand(command);
-          if (reader.view.level() < check.level()) {
-            throw new ProblemException(Problems.of(new Failure.LevelTooLow(check.level()), null));
-          }
-          exchange.access().require(reader.view, check);
+          exchange.access().require(reader.view, new AccessCheck.ForCommand(command));
           new ImportComparison(reader, bodies, command.batch().nodes()).run();
         });
   }

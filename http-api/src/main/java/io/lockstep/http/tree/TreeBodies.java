@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the bodies that carry nodes, within the limit of {@code --zookeeper-request-max}. */
 record TreeBodies(Coordinator coordinator) {
   int dataBytesMax() {
-    return coordinator.ports().requestBytesMaxAt(coordinator.view().level());
+    return coordinator.ports().requestBytesMax();
   }
 
   boolean isTooLarge(@Nullable Bytes data) {

@@ -6,16 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.Compaction;
-import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestUsers;
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
-import io.lockstep.raft.NodeId;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -67,25 +63,6 @@ class HistoryWarningsTest {
     assertTrue(full.contains("the prefix 'secret/'") && full.contains("the user '"), full);
     String limited = warning(LONE.http(), reader);
     assertTrue(limited.contains("--prefix=PREFIX") && !limited.contains("writers"), limited);
-  }
-
-  @Test
-  void prefixWithAQuotaPassesOverTheFourthLevelOrIsWarnedOfItsDefault() throws IOException {
-    NodeId self = new NodeId("n1");
-    try (HttpTestNode node = HttpTestNode.atFirstLevel(self, List.of(self), new TestNetwork())) {
-      RawHttpClient http = node.start().client();
-      Waiting.until("the node leads", () -> node.raft.status().isLeader());
-      assertEquals(200, http.post("/v1/cluster:upgrade", "{\"level\":3}").status());
-      assertEquals(4, UpgradeResource.highest(node.coordinator.view(), 4));
-      assertEquals(200, http.put("/v1/quotas/prefixes/team/", "{\"keys\":9}").status());
-      assertEquals(5, UpgradeResource.highest(node.coordinator.view(), 4));
-      assertEquals("", warning(http));
-
-      assertEquals(200, http.post("/v1/cluster:upgrade", "{\"level\":4}").status());
-      assertTrue(warning(http).endsWith("run 'lockstep upgrade'."), warning(http));
-      assertEquals(200, http.post("/v1/cluster:upgrade", "").status());
-      assertEquals("", warning(http));
-    }
   }
 
   @Test

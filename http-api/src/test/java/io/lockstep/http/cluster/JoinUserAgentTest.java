@@ -10,8 +10,8 @@ class JoinUserAgentTest {
   void userAgentOfAJoiningProgramContainsItsNewestLevel() {
     assertEquals(Level.NEWEST, JoinUserAgent.levelMax(JoinUserAgent.USER_AGENT));
     assertEquals(7, JoinUserAgent.levelMax("lockstep-node/7"));
-    assertEquals(Level.FIRST, JoinUserAgent.levelMax("Java-http-client/25.0.1"));
-    for (String otherClient : new String[] {null, "", "curl/8.5.0", "lockstep-node/x"}) {
+    for (String otherClient :
+        new String[] {null, "", "curl/8.5.0", "Java-http-client/25.0.1", "lockstep-node/x"}) {
       assertEquals(Integer.MAX_VALUE, JoinUserAgent.levelMax(otherClient));
     }
   }

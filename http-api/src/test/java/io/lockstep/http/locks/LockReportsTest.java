@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.request.JsonWriter;
@@ -160,17 +159,6 @@ class LockReportsTest {
     Response response = http.post("/v1/locks/l:acquire", "{}", "Lockstep-" + header);
     assertEquals(400, response.status());
     assertTrue(response.text().contains(header.substring(0, header.indexOf(':'))), response.text());
-  }
-
-  @Test
-  void clusterAtAnEarlierLevelIgnoresTheHeaders() throws IOException {
-    try (HttpTestNode old =
-        HttpTestNode.atFirstLevel(node.id, List.of(node.id), new TestNetwork()).start()) {
-      Waiting.until("the node leads", () -> old.raft.status().isLeader());
-      assertEquals(
-          200,
-          old.client().post("/v1/locks/l:acquire", "{}", FAIL, "Lockstep-Max-Hold: 1h").status());
-    }
   }
 
   @Test

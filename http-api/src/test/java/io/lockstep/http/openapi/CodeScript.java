@@ -9,6 +9,7 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.kv.command.Level;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -54,7 +55,7 @@ final class CodeScript {
         "/v1/cluster/members",
         "{\"id\":\"n9\",\"peer\":\"127.0.0.1:9000\","
             + "\"storage_id\":\"9123456789abcdef0123456789abcdef\"}",
-        "User-Agent: Java-http-client/25.0.1");
+        "User-Agent: lockstep-node/" + (Level.OLDEST_SERVED - 1));
   }
 
   /** Sends a request that must be refused with this code. */

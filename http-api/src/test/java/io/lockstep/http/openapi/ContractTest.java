@@ -43,17 +43,6 @@ class ContractTest {
 
   private static final HttpOptions DEFAULT = HttpOptions.listen("127.0.0.1", 0);
 
-  /** Bodies for the operations that need level 3 only for some of their fields, by path. */
-  private static final Map<String, String> FIELDS_OF_LATER_LEVELS =
-      Map.of(
-          "/v1/locks/{name}:renew", "{\"token\":1,\"ttl\":\"1m\"}",
-          "/v1/locks/{name}:release", "{\"token\":1,\"after\":\"1m\"}",
-          "/v1/locks/{name}:acquire", "{\"cron\":\"@daily\",\"zone\":\"UTC\"}",
-          "/v1/once/{name}:claim", "{\"cron\":\"@daily\",\"zone\":\"UTC\"}",
-          "/v1/counters/{name}:add", "{\"delta\":1,\"max\":1}",
-          "/v1/txn", "{\"then\":[{\"add\":\"a\",\"delta\":1,\"max\":1}]}",
-          "/v1/cluster:configure", "{\"leader_zone\":\"a\"}");
-
   /** These operations confirm the state first, although their method is not GET. */
   private static final Set<String> READ_FIRST =
       Set.of(
@@ -180,33 +169,6 @@ class ContractTest {
     }
     try (HttpTestNode node = HttpTestNode.lone(DEFAULT)) {
       new PermissionMatrix(contract, node).run();
-    }
-    NodeId self = new NodeId("n1");
-    try (HttpTestNode node = HttpTestNode.atFirstLevel(self, List.of(self), new TestNetwork())) {
-      node.start();
-      Waiting.until("the node leads", () -> node.raft.status().isLeader());
-      List<Operation> ofNextLevel =
-          operationsWithStatus(409).stream()
-              .filter(operation -> hasCode(operation, 409, "level-too-low"))
-              .filter(operation -> !operation.id().equals("previewUndo"))
-              .toList();
-      new RevertScript(contract, node).previewStepsBelowTheirLevel();
-      for (Operation operation : ofNextLevel) {
-        String body = FIELDS_OF_LATER_LEVELS.get(operation.path());
-        if (operation.path().startsWith("/v1/changes")) {
-          String target = contract.description.example(operation);
-          refused(
-              node.client(),
-              operation,
-              409,
-              target + (target.contains("?") ? "&" : "?") + "kind=lock",
-              "");
-        } else if (body == null) {
-          requestAll(node.client(), 409, List.of(operation));
-        } else {
-          refused(node.client(), operation, 409, contract.description.example(operation), body);
-        }
-      }
     }
   }
 
@@ -420,13 +382,6 @@ class ContractTest {
       String cancel = "{\"workers\":[\"a\"],\"cancel\":true}";
       contract.request(
           node.client(), 429, "POST", "/v1/shards/g:drain", cancel, "Idempotency-Key: third");
-    }
-    // Only below level 4 does a full table refuse renewals and releases.
-    NodeId self = new NodeId("n1");
-    try (HttpTestNode node = HttpTestNode.atFirstLevel(self, List.of(self), new TestNetwork())) {
-      node.start();
-      Waiting.until("the node leads", () -> node.raft.status().isLeader());
-      withFullTableOfAnswers(node);
     }
     try (HttpTestNode node = HttpTestNode.lone(DEFAULT)) {
       node.log.room(LogStore.Room.RESERVE);

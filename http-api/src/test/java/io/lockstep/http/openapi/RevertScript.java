@@ -139,12 +139,6 @@ final class RevertScript {
     assertTrue(last.path("next").isMissingNode());
   }
 
-  /** Needs a node at the first level. */
-  void previewStepsBelowTheirLevel() throws IOException {
-    request(200, "POST", "/v1/cluster/limits", "{\"keys_of_range_delete_max\":1}");
-    request(409, "GET", "/v1/undo/" + putBoth("undo/a", "undo/b") + "?steps", "");
-  }
-
   /** Writes two keys at one revision, and returns that revision. */
   private long putBoth(String one, String other) throws IOException {
     String step = "{\"put\":\"%s\",\"value\":\"3\"}";

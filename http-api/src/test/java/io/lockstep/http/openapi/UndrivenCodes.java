@@ -76,10 +76,6 @@ final class UndrivenCodes {
               (document, operation) -> true,
               "1,000 workers: LargestRequestsIT"),
           new Exemption(
-              "too-many-groups",
-              (document, operation) -> true,
-              "10,000 groups at level 4: ContractShardsTest"),
-          new Exemption(
               "too-many-items",
               (document, operation) -> operation.id().equals("revertNodes"),
               "millions of changes between the plan of a step and its entry"),

@@ -122,11 +122,8 @@ class JsonBodyTest {
   }
 
   @Test
-  void smallestLongAsANumberIsStillAccepted() {
-    String smallest = "{\"a\":" + Long.MIN_VALUE + "}";
-    assertEquals(Long.MIN_VALUE, json(smallest).integer("a"));
-    rejected(ProblemCode.BAD_FIELD, smallest, body -> body.number("a", 0));
-    for (String other : List.of("-9223372036854775807", "9223372036854775808")) {
+  void numbersBeyondTheExactRangeAreRefused() {
+    for (String other : List.of("" + Long.MIN_VALUE, "9007199254740992", "9223372036854775808")) {
       rejected(ProblemCode.BAD_FIELD, "{\"a\":" + other + "}", body -> body.integer("a"));
     }
   }

@@ -5,19 +5,15 @@ import static io.lockstep.http.shards.Groups.ok;
 import static io.lockstep.http.shards.Groups.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.RawHttpClient.Stream;
-import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
-import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
 import java.util.List;
@@ -25,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests the permissions, quotas, audit lines and level of shards. */
+/** Tests the permissions, quotas and audit lines of shards. */
 class ShardAccessTest {
   @RegisterExtension static final LoneNode NODE = LoneNode.standard().perTest();
 
@@ -130,31 +126,6 @@ class ShardAccessTest {
           () ->
               NODE.node().audit.stream()
                   .anyMatch(line -> line.contains(change) && line.contains("\"name\":\"orders\"")));
-    }
-  }
-
-  @Test
-  void commandsGuardsAndRolesNeedTheFourthLevel() throws Exception {
-    NodeId self = new NodeId("n1");
-    try (HttpTestNode node = HttpTestNode.atFirstLevel(self, List.of(self), new TestNetwork())) {
-      node.start();
-      RawHttpClient old = node.client();
-      Waiting.until(
-          "the level is 3", () -> old.post("/v1/cluster:upgrade", "{\"level\":3}").status() == 200);
-      String root = new TestUsers(node).administrator();
-      for (Response response :
-          List.of(
-              old.post("/v1/shards/orders:join", "{\"count\":1,\"worker\":\"a\"}"),
-              old.put("/v1/kv/a", "", "If-Shard: orders/0;token=1"),
-              old.post(
-                  "/v1/txn",
-                  "{\"if\":[{\"shard\":\"orders/0\",\"token\":1}],\"then\":[{\"delete\":\"a\"}]}"),
-              old.put(
-                  "/v1/roles/r",
-                  "{\"permissions\":[{\"on\":\"shard\",\"may\":[\"read\"]}]}",
-                  root))) {
-        assertEquals("4", fieldOfEach(refused("level-too-low", response), "needed"));
-      }
     }
   }
 }

@@ -33,7 +33,7 @@ public record BackupChoice(
   /**
    * A backup that was read.
    *
-   * @param time the time of its last log entry; below level 3, that of the file
+   * @param time the time of its last log entry; if the entry has none, that of the file
    * @param above the last known revision of a cluster that has replaced the backup's cluster; 0 if
    *     the folder shows none
    */

@@ -8,10 +8,9 @@ package io.lockstep.kv.command;
  *     space and the kind of the port follow
  */
 public record SessionOrigin(String address, String member) {
-  /** The origin of a connection, in the form that members at {@code level} can show. */
-  public static SessionOrigin of(String address, String member, boolean hasTls, int level) {
-    return new SessionOrigin(
-        address, level < Level.SIXTH ? member : member + (hasTls ? " tls" : " plain"));
+  /** The origin of a new connection. */
+  public static SessionOrigin of(String address, String member, boolean hasTls) {
+    return new SessionOrigin(address, member + (hasTls ? " tls" : " plain"));
   }
 
   public String memberId() {

@@ -26,9 +26,10 @@ public record PortRules(
     NONE
   }
 
-  /** The longest frame in a cluster at this level. */
-  public int frameBytesMax(int level) {
-    int max = Math.min(requestBytesMax, TreeLimits.dataBytesMax(level));
-    return max == TreeLimits.DATA_BYTES_MAX ? FrameReader.FRAME_BYTES_MAX : max;
+  /** The longest frame that a client may send. */
+  public int frameBytesMax() {
+    return requestBytesMax == TreeLimits.DATA_BYTES_MAX
+        ? FrameReader.FRAME_BYTES_MAX
+        : requestBytesMax;
   }
 }

@@ -285,8 +285,7 @@ public final class ClientConnection {
   }
 
   private int frameLength() throws BadFrame {
-    return input.length(
-        shared.parts.access().rules().frameBytesMax(shared.coordinator.view().level()));
+    return input.length(shared.parts.access().rules().frameBytesMax());
   }
 
   private void readHello() throws BadFrame {

@@ -99,8 +99,7 @@ final class Handshake implements Submitter.Listener {
         SessionOrigin.of(
             connection.peer.address(),
             shared.coordinator.self().text(),
-            connection.peer.certificate() != null,
-            shared.coordinator.view().level());
+            connection.peer.certificate() != null);
     Command command =
         hello.session() == 0
             ? new Command.OpenSession(timeoutMillis, hash, origin)

@@ -2,7 +2,6 @@ package io.lockstep.zookeeper.session;
 
 import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.kv.command.Failure;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.SessionRefusal;
 import io.lockstep.kv.command.TreeLimits;
@@ -23,17 +22,7 @@ final class Refusals {
     if (!coordinator.mayServe()) {
       return of(RequestRefusal.DIVERGED);
     }
-    if (coordinator.isLoading()) {
-      return RecoveryProblem.LOADING;
-    }
-    int level = coordinator.view().level();
-    return level >= Level.FIFTH
-        ? null
-        : "ZooKeeper's protocol needs the cluster level "
-            + Level.FIFTH
-            + ", and the cluster is at level "
-            + level
-            + ". Upgrade all members, and run 'lockstep upgrade'";
+    return coordinator.isLoading() ? RecoveryProblem.LOADING : null;
   }
 
   static String of(RequestRefusal refusal) {

@@ -5,7 +5,6 @@ import io.lockstep.http.auth.Login;
 import io.lockstep.http.request.Utf8;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Identity;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.TreeResult;
 import io.lockstep.raft.bytes.Bytes;
@@ -53,9 +52,8 @@ final class SaslLogin {
 
   /** Advances the step that is first in the queue. The state must be current. */
   boolean serve(Waiting first, Bytes token, KvView view, BooleanSupplier takeSession) {
-    if (rules == null || view.level() < Level.SIXTH) {
-      connection.log(
-          "has sent the operation sasl, which needs --zookeeper-jaas and cluster level 6");
+    if (rules == null) {
+      connection.log("has sent the operation sasl, which needs --zookeeper-jaas");
       // A ZooKeeper without SASL answers with no token, and the client reports the failure.
       return responder.answerSasl(first, null);
     }

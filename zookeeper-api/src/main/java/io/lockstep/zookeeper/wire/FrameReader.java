@@ -60,9 +60,7 @@ public final class FrameReader {
               + length
               + " bytes, but the limit is "
               + max
-              + (max == HELLO_BYTES_MAX
-                  ? ""
-                  : ". From cluster level 6 on, --zookeeper-request-max raises it"));
+              + (max == HELLO_BYTES_MAX ? "" : ". The option --zookeeper-request-max raises it"));
     }
     return length;
   }

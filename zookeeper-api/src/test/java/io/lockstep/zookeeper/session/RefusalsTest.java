@@ -8,11 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestNetwork;
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.command.TreeLimits;
-import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.zookeeper.session.TestClient.Call;
@@ -155,17 +152,6 @@ class RefusalsTest {
       endLoad.run();
     }
     assertEquals(0, idle.call(read(OpCode.EXISTS, "/", false)).error());
-  }
-
-  @Test
-  void clusterAtAnEarlierLevelServesNoSession() {
-    NodeId id = new NodeId("n1");
-    try (HttpTestNode old = HttpTestNode.atFirstLevel(id, List.of(id), new TestNetwork()).start()) {
-      Waiting.until("the node serves data", () -> old.coordinator.recovery().isDone());
-      TestLoop early = new TestLoop(old);
-      new TestClient(early).hello(0, 4_000, 0, new byte[16]).awaitClosed();
-      assertTrue(early.hasLogged("run 'lockstep upgrade'"));
-    }
   }
 
   @Test
