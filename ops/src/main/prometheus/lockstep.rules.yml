@@ -185,9 +185,8 @@ groups:
           summary: '{{ $value }} grants in {{ $labels.job }} have outlived their longest hold'
           runbook: docs/how-to/respond-to-alerts.md#lockstepholderoverdue
 
-      # A node of 0.7.0 has only lockstep_lock_problems, which names no job.
       - alert: LockstepJobFailing
-        expr: max by (namespace, job, kind, prefix, name) ((lockstep_job_problems{problem="failing"} or (lockstep_lock_problems{problem="failing"} unless on (namespace, job, instance) lockstep_job_problems)) and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        expr: max by (namespace, job, kind, prefix, name) (lockstep_job_problems{problem="failing"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
         for: 5m
         labels:
           severity: warning
@@ -196,7 +195,7 @@ groups:
           runbook: docs/how-to/respond-to-alerts.md#lockstepjobfailing
 
       - alert: LockstepJobLate
-        expr: max by (namespace, job, kind, prefix, name) ((lockstep_job_problems{problem="late"} or (lockstep_lock_problems{problem="late"} unless on (namespace, job, instance) lockstep_job_problems)) and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        expr: max by (namespace, job, kind, prefix, name) (lockstep_job_problems{problem="late"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
         for: 5m
         labels:
           severity: warning

@@ -292,8 +292,8 @@ tests:
     interval: 30s
     input_series:
       - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
-      - { series: 'lockstep_lock_problems{problem="failing", kind="lock", job="a", instance="n1"}', values: '2x30' }
-      - { series: 'lockstep_lock_problems{problem="failing", kind="lock", job="a", instance="n2"}', values: '9x30' }
+      - { series: 'lockstep_job_problems{problem="failing", kind="lock", job="a", instance="n1"}', values: '2x30' }
+      - { series: 'lockstep_job_problems{problem="failing", kind="lock", job="a", instance="n2"}', values: '9x30' }
     alert_rule_test:
       - { eval_time: 30s, alertname: LockstepJobFailing }
       - eval_time: 6m
@@ -308,8 +308,8 @@ tests:
     interval: 30s
     input_series:
       - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
-      - { series: 'lockstep_lock_problems{problem="late", kind="lock", job="a", instance="n1"}', values: '2x30' }
-      - { series: 'lockstep_lock_problems{problem="late", kind="lock", job="a", instance="n2"}', values: '9x30' }
+      - { series: 'lockstep_job_problems{problem="late", kind="lock", job="a", instance="n1"}', values: '2x30' }
+      - { series: 'lockstep_job_problems{problem="late", kind="lock", job="a", instance="n2"}', values: '9x30' }
     alert_rule_test:
       - { eval_time: 30s, alertname: LockstepJobLate }
       - eval_time: 6m
@@ -327,7 +327,6 @@ tests:
       - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
       - { series: 'lockstep_job_problems{problem="failing", name="report", kind="once", job="a", instance="n1"}', values: '1x30' }
       - { series: 'lockstep_job_problems{problem="failing", name="other", kind="once", job="a", instance="n2"}', values: '1x30' }
-      - { series: 'lockstep_lock_problems{problem="failing", kind="once", job="a", instance="n1"}', values: '1x30' }
     alert_rule_test:
       - { eval_time: 30s, alertname: LockstepJobFailing }
       - eval_time: 6m
@@ -344,7 +343,6 @@ tests:
       - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
       - { series: 'lockstep_job_problems{problem="late", name="report", kind="once", job="a", instance="n1"}', values: '1x30' }
       - { series: 'lockstep_job_problems{problem="late", name="other", kind="once", job="a", instance="n2"}', values: '1x30' }
-      - { series: 'lockstep_lock_problems{problem="late", kind="once", job="a", instance="n1"}', values: '1x30' }
     alert_rule_test:
       - { eval_time: 30s, alertname: LockstepJobLate }
       - eval_time: 6m
@@ -362,7 +360,6 @@ tests:
       - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
       - { series: 'lockstep_job_problems{problem="overrunning", name="report", kind="once", job="a", instance="n1"}', values: '1x30' }
       - { series: 'lockstep_job_problems{problem="overrunning", name="other", kind="once", job="a", instance="n2"}', values: '1x30' }
-      - { series: 'lockstep_lock_problems{problem="overrunning", kind="once", job="a", instance="n1"}', values: '1x30' }
     alert_rule_test:
       - { eval_time: 30s, alertname: LockstepJobOverrunning }
       - eval_time: 6m
@@ -379,7 +376,6 @@ tests:
       - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
       - { series: 'lockstep_job_problems{problem="conflicting", name="report", kind="once", job="a", instance="n1"}', values: '1x30' }
       - { series: 'lockstep_job_problems{problem="conflicting", name="other", kind="once", job="a", instance="n2"}', values: '1x30' }
-      - { series: 'lockstep_lock_problems{problem="conflicting", kind="once", job="a", instance="n1"}', values: '1x30' }
     alert_rule_test:
       - { eval_time: 30s, alertname: LockstepJobSchedulesConflict }
       - eval_time: 6m

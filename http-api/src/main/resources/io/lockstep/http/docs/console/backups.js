@@ -17,8 +17,7 @@ export function Backups() {
   const { backups } = useSession().cluster;
   return html`
     <${Card} title="Backups">
-      ${backups === undefined ? html`<${Note}>The cluster does not record backups below level 5.<//>`
-        : backups.length === 0 ? html`<${Note}>There is no schedule. <code>lockstep backup run</code> takes backups regularly.<//>`
+      ${backups.length === 0 ? html`<${Note}>There is no schedule. <code>lockstep backup run</code> takes backups regularly.<//>`
         : html`<${Table} rows=${backups} id=${(schedule) => schedule.name} columns=${COLUMNS} />`}
     <//>`;
 }

@@ -107,7 +107,7 @@ function JobList({ query: { prefix = "", show, after } }) {
   const live = useLive(() => readJobs(prefix), [prefix], Math.floor(tick / TICKS));
   const start = Number(after) || 0;
   const onlyProblems = show === "problems";
-  const list = ({ jobs, recording, full }) => {
+  const list = ({ jobs, full }) => {
     const problems = jobs.filter((job) => job.problem);
     const rows = onlyProblems ? problems : jobs;
     const empty = jobs.length > 0 ? "No job has a problem." : "No jobs are here. A job is each name of once, each lock of ShedLock, and each lock with --job.";
@@ -117,7 +117,7 @@ function JobList({ query: { prefix = "", show, after } }) {
           <${Tabs} name="Jobs to show" options=${[["All", link("jobs", "", { prefix }), !onlyProblems], ["Problems", link("jobs", "", { prefix, show: "problems" }), onlyProblems]]} />`}>
           ${full && html`<${Warning}>The list is full, so it may lack new jobs. Forget those that are retired.<//>`}
           <${Table} rows=${rows.slice(start, start + ROWS_MAX)} id=${(job) => `${job.kind} ${job.name}`} columns=${JOB_COLUMNS}
-            empty=${recording ? empty : "Jobs need a cluster at level 7."} />
+            empty=${empty} />
           ${rows.length > 0 && html`<${Signs} />`}
           <${Pages} first=${after && link("jobs", "", { prefix, show })} next=${rows.length > start + ROWS_MAX && link("jobs", "", { prefix, show, after: start + ROWS_MAX })} />
         <//>

@@ -1,5 +1,5 @@
 // Shows deadlocks, overdue holders, locks whose holders keep failing, and jobs with problems.
-import { readIfExists, url } from "./api.js";
+import { read, url } from "./api.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf } from "./names.js";
 import { link } from "./route.js";
@@ -16,7 +16,7 @@ const viewOf = ({ kind, problem }) => (kind === "once" || problem in JOB_PROBLEM
 export function LockProblems({ kind, name, prefix }) {
   const { tick } = useSession();
   const { data } = useLive(
-    () => readIfExists(url("/v1/lock-reports/problems", { kind, name, prefix })), [kind, name, prefix], Math.floor(tick / TICKS));
+    () => read(url("/v1/lock-reports/problems", { kind, name, prefix })), [kind, name, prefix], Math.floor(tick / TICKS));
   return data?.items.length > 0 && html`
     <${Card} title="Problems of locks">
       ${data.items.map((item) => html`

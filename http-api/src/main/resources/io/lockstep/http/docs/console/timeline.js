@@ -63,14 +63,11 @@ export function Timeline({ kind, route: { view, name, query } }) {
   const prefix = name ? undefined : query.prefix;
   const linkTo = (period) => link(view, name, { prefix, sort: query.sort, ...period });
   const live = useLive(
-    () => read(url("/v1/lock-reports/timeline", { kind, name, prefix, by_name: name ? undefined : true, since_time: since, until_time: until, limit: LANES_MAX }))
-      .catch((problem) => ([404, 409].includes(problem.status) ? null : Promise.reject(problem))),
+    () => read(url("/v1/lock-reports/timeline", { kind, name, prefix, by_name: name ? undefined : true, since_time: since, until_time: until, limit: LANES_MAX })),
     [kind, name, prefix, since, until], until ?? Math.floor(tick / TICKS));
   const periods = PERIODS.map((period) => [period, linkTo({ since: period }), since === period]);
   return html`
     <${Card} title="Timeline" aside=${html`<${Tabs} name="Period" options=${periods} />`}>
-      <${Loaded} live=${live}>${(report) => report
-        ? html`<${Lanes} view=${view} report=${report} linkTo=${linkTo} />`
-        : html`<${Note}>The timeline needs a cluster at level 6.<//>`}<//>
+      <${Loaded} live=${live}>${(report) => html`<${Lanes} view=${view} report=${report} linkTo=${linkTo} />`}<//>
     <//>`;
 }

@@ -25,11 +25,10 @@ const Refusal = ({ path, code }) => html`
   </section>`;
 
 function Unused() {
-  const level = useSession().cluster?.level;
   return html`
     <section class="card">
       <${Note}>
-        No client of ZooKeeper has written to this cluster. ${level < 5 && html`Raise it to level 5 with <code>lockstep upgrade</code>. `}
+        No client of ZooKeeper has written to this cluster.
         To serve such clients, start the nodes with <code>--zookeeper</code>. To copy an existing tree, run <code>lockstep import-zookeeper</code>.
       <//>
     </section>`;
