@@ -14,7 +14,6 @@
       <includes>
         <include>lockstep</include>
         <include>lockstep-cli</include>
-        <include>lockstep-up</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>

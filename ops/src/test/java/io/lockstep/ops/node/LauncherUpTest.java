@@ -102,9 +102,9 @@ class LauncherUpTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"lockstep,up,--help", "lockstep,help,up", "lockstep-up,-h,--zookeeper"})
-  void helpNeedsNoJavaAndNoBuild(String program, String first, String second) throws Exception {
-    String file = checkout.resolve("bin/" + program).toString();
+  @CsvSource({"up,--help", "help,up", "up,-h"})
+  void helpNeedsNoJavaAndNoBuild(String first, String second) throws Exception {
+    String file = checkout.resolve("bin/lockstep").toString();
 
     Run help = checkout.start(List.of(file, first, second), Map.of());
 
