@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * the lines with {@link #ABSTRACT} and {@link #CONSTANT}: a new one can break a program.
  */
 final class JavaApi {
-  /** Marks a method that each implementation of an interface must have. */
+  /** Marks a method that each of a user's tasks or listeners must have. */
   static final String ABSTRACT = "needs the method ";
 
   /** Marks a constant that each switch over an enum must handle. */
@@ -86,7 +86,7 @@ final class JavaApi {
     if (!Modifier.isFinal(type.getModifiers()) && !type.isSealed()) {
       facts.add("is neither final nor sealed");
     }
-    if (type.isInterface() && !type.isSealed() && !type.isAnnotation()) {
+    if (isImplementedByUsers(type)) {
       abstractMethods(type).forEach(method -> facts.add(ABSTRACT + method));
     }
     if (type.isEnum()) {
@@ -98,6 +98,12 @@ final class JavaApi {
         .forEach(parent -> facts.add("is a " + parent));
     members(type).map(JavaApi::signature).forEach(facts);
     return facts.build();
+  }
+
+  /** The library implements all other interfaces, so they may gain abstract methods. */
+  private static boolean isImplementedByUsers(Class<?> type) {
+    return type.isAnnotationPresent(FunctionalInterface.class)
+        || (type.isInterface() && type.getSimpleName().endsWith("Listener"));
   }
 
   private static String kind(Class<?> type) {

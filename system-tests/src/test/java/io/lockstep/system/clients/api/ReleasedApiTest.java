@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.client.Candidacy;
+import io.lockstep.client.LockBuilder;
+import io.lockstep.client.Lockstep;
 import io.lockstep.spring.boot.LockstepProperties;
 import io.lockstep.system.clients.python.Python;
 import java.io.IOException;
@@ -15,9 +18,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The test is in this module because only this one has all artifacts on its class path.
  */
 class ReleasedApiTest {
-  private static final Path RELEASED = Path.of("..", "clients", "api");
   private static final Path CURRENT = Path.of("target", "api");
 
   @ParameterizedTest
@@ -43,56 +43,52 @@ class ReleasedApiTest {
     "spring-boot, io.lockstep.spring.boot.LockstepProperties"
   })
   void artifactKeepsItsReleasedSignatures(String list, Class<?> member) throws Exception {
-    SortedSet<String> current = JavaApi.ofArtifactWith(member);
-    assertKeepsReleasedLines(list, current);
-    assertEquals(
-        List.of(),
-        breakingAdditions(
-            Files.readAllLines(RELEASED.resolve(list + ".txt")),
-            current,
-            Files.readString(Path.of("..", "CHANGELOG.md")).split("\n## ", -1)[1]),
-        "Give each new method a default, and list each new constant as `Type.CONSTANT` in the"
-            + " newest section of the changelog");
+    assertKeepsReleasedLines(list, JavaApi.ofArtifactWith(member));
   }
 
-  /** The new abstract methods of released types, and their new constants that are not announced. */
-  private static List<String> breakingAdditions(
-      List<String> released, Collection<String> current, String changelog) {
-    Set<String> lines = Set.copyOf(released);
-    Set<String> types = released.stream().map(ReleasedApiTest::typeOf).collect(Collectors.toSet());
-    return current.stream()
-        .filter(line -> types.contains(typeOf(line)) && !lines.contains(line))
-        .filter(
-            line ->
-                line.contains(JavaApi.ABSTRACT)
-                    || line.contains(JavaApi.CONSTANT) && !changelog.contains(constantOf(line)))
-        .toList();
-  }
+  @Test
+  void onlyTasksAndListenersListTheirAbstractMethods() throws Exception {
+    List<String> types =
+        JavaApi.ofArtifactWith(Lockstep.class).stream()
+            .filter(line -> line.contains(JavaApi.ABSTRACT))
+            .map(line -> line.split(": ", 2)[0])
+            .toList();
 
-  private static String typeOf(String line) {
-    return line.substring(0, line.indexOf(": "));
-  }
-
-  private static String constantOf(String line) {
-    String type = typeOf(line).replaceFirst(".*\\.", "").replace('$', '.');
-    return "`" + type + "." + line.substring(line.lastIndexOf(' ') + 1) + "`";
+    assertTrue(types.contains(LockBuilder.Task.class.getName()), types::toString);
+    assertTrue(types.contains(Candidacy.Listener.class.getName()), types::toString);
+    assertFalse(types.contains(LockBuilder.class.getName()), types::toString);
   }
 
   @Test
   void newAbstractMethodAndUnlistedConstantOfAReleasedTypeAreBreaks() {
-    String method = "a.Lock: " + JavaApi.ABSTRACT + "status()";
+    List<String> released = List.of("a.Listener: public", "a.Lock$Kind: public");
+    String method = "a.Listener: " + JavaApi.ABSTRACT + "lost()";
     String constant = "a.Lock$Kind: " + JavaApi.CONSTANT + "FAIR";
-    List<String> current =
-        List.of(
-            method,
-            constant,
-            "a.Lock$Kind: " + JavaApi.CONSTANT + "SHARED",
-            "a.Tree: " + JavaApi.ABSTRACT + "root()");
+    List<String> current = new ArrayList<>(released);
+    current.add(method);
+    current.add(constant);
+    current.add("a.Lock$Kind: " + JavaApi.CONSTANT + "SHARED");
+    current.add("a.NewListener: " + JavaApi.ABSTRACT + "lost()");
 
     assertEquals(
         List.of(method, constant),
-        breakingAdditions(
-            List.of("a.Lock: public", "a.Lock$Kind: public"), current, "`Lock.Kind.SHARED`"));
+        new ReleasedList(released, "`Lock.Kind.SHARED`").breaks(current));
+  }
+
+  @Test
+  void markedBreakPassesOnlyIfTheChangelogNamesIt() {
+    String kept = "a.Listener: public";
+    String added = "a.Listener: " + JavaApi.ABSTRACT + "lost()";
+    String removed = "a.Listener: void gone()";
+    List<String> current = List.of(kept, added);
+    List<String> marked = List.of(kept, "BREAK `lost` " + added, "BREAK `lost` " + removed);
+    String changes = "Implement `lost`.";
+
+    assertEquals(List.of(), new ReleasedList(marked, changes).breaks(current));
+    assertTrue(new ReleasedList(marked, "").breaks(current).contains(added));
+    assertTrue(new ReleasedList(marked, "").breaks(current).contains(marked.getLast()));
+    assertEquals(
+        List.of(added, removed), new ReleasedList(List.of(kept, removed), changes).breaks(current));
   }
 
   @Test
@@ -141,14 +137,11 @@ class ReleasedApiTest {
   /** Also writes the current list, which the next release copies. */
   static void assertKeepsReleasedLines(String list, SortedSet<String> current) throws IOException {
     Path written = Files.write(Files.createDirectories(CURRENT).resolve(list + ".txt"), current);
-    List<String> missing = new ArrayList<>(Files.readAllLines(RELEASED.resolve(list + ".txt")));
-    assertFalse(missing.isEmpty(), "the released list is empty");
-    missing.removeAll(current);
-    missing.removeIf(line -> line.contains(JavaApi.ABSTRACT)); // A method may gain a default.
+    List<String> breaks = ReleasedList.read(list).breaks(current);
     assertTrue(
-        missing.isEmpty(),
-        "These released parts of the API were removed or changed. Restore them, and add new forms"
-            + " beside them. The current API is in %s.\n%s\n"
-                .formatted(written.toAbsolutePath(), String.join("\n", missing)));
+        breaks.isEmpty(),
+        "These removed or added lines break programs of the last release. Undo the change, or"
+            + " announce it as clients/api/README.md describes. The current API is in %s.\n%s\n"
+                .formatted(written.toAbsolutePath(), String.join("\n", breaks)));
   }
 }
