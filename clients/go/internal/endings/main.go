@@ -1,5 +1,4 @@
 // Endings is the Go program of the table of endings. EndingsIT describes its arguments and lines.
-// This file uses only the API of 0.6.0.
 package main
 
 import (

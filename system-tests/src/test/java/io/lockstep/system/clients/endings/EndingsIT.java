@@ -11,10 +11,8 @@ import io.lockstep.system.clients.cli.Runner;
 import io.lockstep.system.clients.gonode.Go;
 import io.lockstep.system.clients.gonode.NodeJs;
 import io.lockstep.system.clients.python.Python;
-import io.lockstep.system.upgrade.Release;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,14 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Compares how work under a grant ends with the table that the clients of 0.6.0 have given.
+ * Compares how work under a grant ends with the table of endings.
  *
  * <p>Each row starts a program with a form, an ending, a name and a TTL in seconds. It prints
  * {@code working}, {@code told HOW} when it must stop, {@code ended} after a second of clean-up,
  * {@code again} in a second term, and {@code caller RESULT}.
  *
- * <p>{@code -Dendings.rows=REGEX} selects rows. {@code -Dendings.record=true} runs them with the
- * clients of 0.6.0, and writes their results into the table.
+ * <p>{@code -Dendings.rows=REGEX} selects rows.
  */
 @ExtendWith(LockstepExtension.class)
 @InGroup(Group.CLIENT_FAULTS)
@@ -52,24 +49,18 @@ class EndingsIT {
   private static final Path HOME =
       Path.of(System.getProperty("lockstep.home")).toAbsolutePath().normalize();
   private static final Path FILES = HOME.resolve("system-tests/src/test/resources/endings");
-  private static final Path RECORDED = FILES.resolve("recorded.txt");
-  private static final boolean RECORDS = Boolean.getBoolean("endings.record");
 
   @TempDir private Path folder;
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void eachEndingIsSafeAndAsRecordedUnlessItsChangeHasAReason(LockstepNode node) throws Exception {
+  void eachEndingIsSafeAndAsInTheTable(LockstepNode node) throws Exception {
     Map<String, Row> expected = new LinkedHashMap<>();
-    Row.read(RECORDED, false).forEach(row -> expected.put(row.key(), row));
-    if (!RECORDS) {
-      Row.read(FILES.resolve("changed.txt"), true).forEach(row -> expected.put(row.key(), row));
-      // The static program must end as the shell's does.
-      for (Row row : List.copyOf(expected.values())) {
-        if (row.client().equals("shell")) {
-          Row same = new Row("static", row.form(), row.ending(), row.results());
-          expected.put(same.key(), same);
-        }
+    for (Row row : Row.read(FILES.resolve("table.txt"))) {
+      expected.put(row.key(), row);
+      if (row.client().equals("shell")) { // The static program must end as the shell's does.
+        Row same = new Row("static", row.form(), row.ending(), row.results());
+        expected.put(same.key(), same);
       }
     }
     expected
@@ -79,10 +70,7 @@ class EndingsIT {
     StringJoiner faults = new StringJoiner("\n");
     for (Row found : observe(node, expected.values())) {
       Row wanted = Objects.requireNonNull(expected.get(found.key()));
-      if (RECORDS) {
-        Files.writeString(
-            RECORDED, Files.readString(RECORDED).replace(wanted + "\n", found + "\n"));
-      } else if (found.isUnsafe() || !found.equals(wanted)) {
+      if (found.isUnsafe() || !found.equals(wanted)) {
         faults.add("table:  " + wanted).add((found.isUnsafe() ? "unsafe: " : "found:  ") + found);
       }
     }
@@ -114,22 +102,14 @@ class EndingsIT {
   }
 
   private Map<String, List<String>> commands() throws Exception {
-    Path home = RECORDS ? Release.SIXTH.installClients(folder) : HOME;
-    Path clients = RECORDS ? home : HOME.resolve("clients");
+    Path clients = HOME.resolve("clients");
     List<String> node = NodeJs.NEWEST.command(clients + "/node/target/test/endings.js");
-    if (RECORDS) {
-      Release.copy(Release.SIXTH.nodeClient(), clients.resolve("node"));
-      for (String file : List.of("node/target/test/endings.js", "go/internal/endings/main.go")) {
-        Files.createDirectories(clients.resolve(file).getParent());
-        Files.copy(HOME.resolve("clients").resolve(file), clients.resolve(file));
-      }
-    }
     Go.NEWEST.run(folder, "go -C '" + clients + "/go' build -o \"$PWD\" ./internal/endings");
-    List<String> python = List.of("PYTHONPATH=" + clients + (RECORDS ? "/python" : "/python/src"));
+    List<String> python = List.of("PYTHONPATH=" + clients + "/python/src");
     String script = Python.CLIENT + "/tests/endings.py";
     Path classes =
         Path.of(EndingsMain.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    String classPath = clients + (RECORDS ? "/lib/cli/*:" : "/cli/target/lib/*:") + classes;
+    String classPath = clients + "/cli/target/lib/*:" + classes;
     String java = System.getProperty("java.home") + "/bin/java";
     return Map.of(
         "java",
@@ -144,7 +124,7 @@ class EndingsIT {
         "asyncio", Python.command(python, script, "asyncio"),
         "go", List.of(folder + "/endings"),
         "node", node,
-        "shell", List.of("bash", FILES + "/endings.bash", home + "/bin/lockstep"),
+        "shell", List.of("bash", FILES + "/endings.bash", HOME + "/bin/lockstep"),
         "static", List.of("bash", FILES + "/endings.bash", Runner.STATIC.path()));
   }
 }

@@ -17,13 +17,12 @@ record Row(String client, String form, String ending, List<String> results) {
 
   private static final int COLUMNS = 8;
 
-  /** Reads the rows of a file. With {@code withReasons}, each must have a further column. */
-  static List<Row> read(Path file, boolean withReasons) throws IOException {
+  static List<Row> read(Path file) throws IOException {
     List<Row> rows = new ArrayList<>();
     for (String line : Files.readAllLines(file)) {
       if (!line.isBlank() && !line.startsWith("#")) {
         List<String> cells = Pattern.compile(" *\\| *").splitAsStream(line).toList();
-        assertEquals(COLUMNS + (withReasons ? 1 : 0), cells.size(), line);
+        assertEquals(COLUMNS, cells.size(), line);
         rows.add(new Row(cells.get(0), cells.get(1), cells.get(2), cells.subList(3, COLUMNS)));
       }
     }
@@ -42,7 +41,7 @@ record Row(String client, String form, String ending, List<String> results) {
     return ending.equals("cut") || ending.equals("exit");
   }
 
-  /** Whether the results are wrong in any release. */
+  /** Whether the results are wrong, whatever the table says. */
   boolean isUnsafe() {
     return results.contains(OVERLAP) || (results.contains(DONE) && !ending.equals("return"));
   }
