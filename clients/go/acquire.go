@@ -35,7 +35,7 @@ type acquisition struct {
 	fields    fields
 	schedule  *Schedule
 
-	header         http.Header // has the options that older nodes must ignore
+	header         http.Header // has the options that are no fields of the body
 	maxHold        time.Duration
 	failOnDeadlock bool
 

@@ -233,15 +233,16 @@ func (k *call) giveUp(ctx context.Context) error {
 		return stopped(ctx, k.outcome())
 	}
 	e := &Error{Code: "unreachable", Outcome: k.outcome(), cause: ErrUnavailable}
+	remedy := "check the endpoints, and that the nodes run"
 	var tried []string
 	for route, err := range k.failures {
 		tried = append(tried, fmt.Sprintf("%v (%v)", route, err))
 		if errors.Is(err, errForeign) {
 			e.Code = "bad-response"
+			remedy = "check that each endpoint is a Lockstep node, or a proxy that reaches one and passes the headers Lockstep-*"
 		}
 	}
 	slices.Sort(tried)
-	remedy := "check the endpoints, and that the nodes run"
 	if last := k.lastRefusal; last != nil {
 		e.Code, e.Status, e.Problem, remedy = last.Code, last.Status, last.Problem, "try again later"
 	} else if k.trustsNoNode() { // That is a wrong setting, and no outage.

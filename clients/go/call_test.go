@@ -35,6 +35,21 @@ func TestRefusalAfterABrokenConnectionLeavesTheOutcomeUnknown(t *testing.T) {
 	}
 }
 
+func TestSuccessWithoutTheHeadersOfANodeFailsAndTheErrorNamesThem(t *testing.T) {
+	var now, requests atomic.Int64
+	c := onMock(t, func(w http.ResponseWriter, _ *http.Request) {
+		if requests.Add(1) > 1 {
+			now.Store(int64(2 * time.Hour))
+		}
+		w.Header().Del("Lockstep-Node")
+		fmt.Fprint(w, `{"revision":7}`)
+	}, WithTimeout(time.Hour), func(c *config.Config) { c.Now = func() time.Duration { return time.Duration(now.Load()) } })
+	e := details(errorOf(c.Put(t.Context(), "key", nil)))
+	wantEqual(t, e.Code, "bad-response")
+	wantEqual(t, e.Outcome, Unknown)
+	wantEqual(t, strings.Contains(e.Message, "passes the headers Lockstep-*"), true)
+}
+
 func TestResponseOfAReplacedClusterIsIgnored(t *testing.T) {
 	old, successor := strings.Repeat("a", 32), strings.Repeat("b", 16)+strings.Repeat("a", 16)
 	var requests atomic.Int32

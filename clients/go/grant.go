@@ -55,7 +55,7 @@ func (g *Grant) Remaining() time.Duration {
 // runs. Another client may then hold it, so even a graceful stop must end.
 func (g *Grant) Lost() <-chan struct{} { return g.keeper.lost.Done() }
 
-// guard returns the value for If-Lock. An older node would ignore If-Leader, but it refuses a kind.
+// guard returns the value for If-Lock.
 func (g *Grant) guard() string {
 	text := fmt.Sprintf("%s;token=%d", Escape(g.of.name), g.token)
 	if g.of.kind == semaphoreKind || g.of.fields["mode"] == "shared" {

@@ -145,7 +145,7 @@ type bulkResult struct {
 // confirms reports whether the result renews the lease and shows that its grant still exists.
 // A lease can outlive its grant, as after a forced release.
 func (b bulkResult) confirms(k *keeper) bool {
-	return b.ExpiresIn > 0 && (!k.hasGrant || b.Lost != nil && len(b.Lost) == 0 && !b.LostIncomplete && b.GrantsHeld == 1)
+	return b.ExpiresIn > 0 && (!k.hasGrant || len(b.Lost) == 0 && !b.LostIncomplete && b.GrantsHeld == 1)
 }
 
 // renewInBulk falls back to a single renewal for each lease that the response does not confirm.
@@ -153,8 +153,7 @@ func (r *renewer) renewInBulk(batch []*keeper, isHedge bool) {
 	results, sentAt, err := r.sendBulk(batch, isHedge)
 	// The user may lack the permission for leases, or a proxy may block this path.
 	refused := err != nil && isSettled(err) && details(err).Code != "cancelled" || details(err).Code == "bad-response"
-	// Below cluster level 3, the renewal of a lease says nothing about its grants.
-	if refused || slices.ContainsFunc(results, func(b bulkResult) bool { return b.ExpiresIn > 0 && b.Lost == nil }) {
+	if refused {
 		r.bulkAllowedAt.Store(int64(r.client.now() + bulkPause))
 	}
 	for i, k := range batch {

@@ -14,7 +14,7 @@ import (
 
 func TestGrantsThatABulkRenewalDoesNotConfirmAreRenewedSingly(t *testing.T) {
 	const times = `"ttl_ms":900000,"expires_in_ms":900000,"renew_after_ms":300000`
-	for _, report := range []string{``, `,"lost":[],"grants_held":0`, `,"lost":[],"lost_incomplete":true,"grants_held":1`, `,no JSON`} {
+	for _, report := range []string{`,"lost":[],"grants_held":0`, `,"lost":[],"lost_incomplete":true,"grants_held":1`, `,no JSON`} {
 		var now, bulks atomic.Int64
 		c := onMock(t, func(w http.ResponseWriter, r *http.Request) {
 			switch {

@@ -66,7 +66,7 @@ for pod in $pods; do
       ready+=" $pod"
       continue
     fi
-    # The budget of chart 0.5.0, to which a rollback can lead, also protects pods that crash.
+    # A budget without unhealthyPodEvictionPolicy also protects pods that crash.
     kubectl delete pod "$pod" --wait=false
   fi
   echo "Restarting $pod, which is not ready"

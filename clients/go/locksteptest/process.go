@@ -80,7 +80,7 @@ func startOnce() (*process, error) {
 		p.connection.Close()
 	}
 	err = cmp.Or(<-exit, err)
-	return nil, fmt.Errorf("the node did not start (%w); it must be 0.7.0 or newer. Its log:\n%s", err, &log)
+	return nil, fmt.Errorf("the node did not start (%w). Its log:\n%s", err, &log)
 }
 
 func command() (*exec.Cmd, error) {

@@ -34,7 +34,7 @@ export class Acquisition {
   queued = false;
   readonly #leases: Leases;
   #fields: Record<string, unknown>;
-  /** The options that older nodes must ignore. */
+  /** The options that are no fields of the body. */
   readonly #headers: Record<string, string | undefined>;
   readonly #end: number;
   #warned = false;

@@ -207,10 +207,15 @@ export class Call {
     const message = `No node could serve the call: ${tried || "it timed out before a request"}.`;
     const details = { outcome: this.outcome, temporary: !this.#trustsNoNode };
     if (this.#lastRefusal) throw amend(this.#lastRefusal, details, message);
-    const remedy = details.temporary
-      ? "Check the endpoints, and that the nodes run."
-      : "Give the cluster's ca.crt, and use a host name of the node's certificate.";
     const isForeign = failures.some(([, error]) => error instanceof ForeignResponse);
+    let remedy = "Check the endpoints, and that the nodes run.";
+    if (!details.temporary) {
+      remedy = "Give the cluster's ca.crt, and use a host name of the node's certificate.";
+    } else if (isForeign) {
+      remedy =
+        "Check that each endpoint is a Lockstep node, or a proxy that reaches one and passes the " +
+        "headers Lockstep-*.";
+    }
     throw new LockstepError(
       isForeign ? "bad-response" : "unreachable",
       `${message} ${remedy}`,

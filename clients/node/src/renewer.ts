@@ -88,8 +88,6 @@ export class Renewer {
       const body = { ids: batch.map(({ lease }) => lease.id) };
       const answer = await this.#send({ ...BULK, body, background: true }, batch, role);
       const { results } = answer.json() as { results: BulkResult[] };
-      // Below cluster level 3, the renewal of a lease says nothing about its grants.
-      if (results.some((result) => result.expires_in_ms && !result.lost)) this.#pauseBulk();
       return batch.filter((keeper, i) => {
         const result = results[i];
         if (!result?.expires_in_ms || (keeper.hasGrant && !confirmsGrant(result))) return true;
@@ -104,13 +102,9 @@ export class Renewer {
         return [];
       }
       // The user may lack the permission for leases, or a proxy may block this path.
-      this.#pauseBulk();
+      this.#bulkAllowedAt = this.transport.now() + BULK_PAUSE_MS;
       return batch;
     }
-  }
-
-  #pauseBulk(): void {
-    this.#bulkAllowedAt = this.transport.now() + BULK_PAUSE_MS;
   }
 
   /** Gives up when all keepers have stopped. */

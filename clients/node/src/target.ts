@@ -47,7 +47,7 @@ export class Target {
       : { ...this.release(lease), headers: { "lockstep-result": result } };
   }
 
-  /** Returns the value for If-Lock. An older node would ignore If-Leader, but it refuses a kind. */
+  /** Returns the value for If-Lock. */
   guard({ id, token }: Lease): string {
     const sharesToken = this.kind === "semaphore" || this.fields.mode === "shared";
     const kind = this.kind === "lock" ? "" : `;kind=${this.kind}`;

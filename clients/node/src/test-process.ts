@@ -13,7 +13,7 @@ const LOG_CHARACTERS_MAX = 20_000;
 const OPTION = /^LOCKSTEP_(?!(CACHE|HEAP|JAVA_HOME|JAVA_OPTS|LOG_LEVEL)$)/;
 const REMEDY =
   "Set LOCKSTEP_JAR to the path of lockstep.jar, or LOCKSTEP_HOME to the folder that contains " +
-  "bin/lockstep. The server must be 0.7.0 or newer.";
+  "bin/lockstep.";
 
 /** A node, with the connection that it opens to its kit. It ends with that connection. */
 export interface TestProcess {

@@ -3,6 +3,7 @@ import { AsyncResource } from "node:async_hooks";
 import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { promisify } from "node:util";
+import { SYSTEM } from "../src/settings.js";
 import { connect, endpoints, mock, mockEndpoint, noWork, onNode } from "./support.js";
 
 test("tokens, revisions and ids beyond 2^53 stay exact", async (t) => {
@@ -27,6 +28,22 @@ test("a body keeps its bigints, and text that looks like one", async (t) => {
     '"'.repeat(500_000),
   ];
   assert.deepEqual((await client.request("POST", "/v1/echo", { body })).json(), body);
+});
+
+test("a success without the headers of a node fails, and the error names them", async (t) => {
+  let requests = 0;
+  const endpoints = await mockEndpoint(t, (_, response) => {
+    requests++;
+    response.removeHeader("lockstep-node");
+    response.end('{"revision":7}');
+  });
+  const now = () => (requests > 1 ? 1_200_000 : 0);
+  const options = { endpoints, timeoutMs: 600_000, [SYSTEM]: { now } };
+  await assert.rejects(connect(t, options)[0].request("PUT", "/v1/kv/a"), {
+    code: "bad-response",
+    outcome: "unknown",
+    message: /passes the headers Lockstep-\*/,
+  });
 });
 
 test("the response of a replaced cluster is ignored", async (t) => {

@@ -6,7 +6,6 @@ import { mock } from "./support.js";
 const TIMES = '"ttl_ms":9e5,"expires_in_ms":9e5,"renew_after_ms":0';
 
 for (const report of [
-  "",
   ',"lost":[],"grants_held":0',
   ',"lost":[],"lost_incomplete":true,"grants_held":1',
   ",no JSON",

@@ -8,10 +8,9 @@ from pathlib import Path
 
 import lockstep
 from proxy import Proxy
-from support import BOUND, TTL, LeasesTestCase, ScriptedNode, node_url, send, wait_until
+from support import BOUND, TTL, LeasesTestCase, ScriptedNode, node_url, wait_until
 
 MARK = b"Lockstep-Node: n1\r\n"
-NDJSON = b"Content-Type: application/x-ndjson\r\n"
 CHUNKED = b"HTTP/1.1 %d X\r\nTransfer-Encoding: chunked\r\n"
 
 
@@ -22,15 +21,15 @@ def response(status, body=b"", headers=b""):
 FOREIGN = [
     *(response(status, b"page not found") for status in (200, 400, 401, 404, 410, 423, 502)),
     response(200, b'{"status":"ok"}'),
-    response(200, b'{"revision":"7"}'),
-    response(200, b'{"revision":true}'),
-    response(200, b'{"revision":%s}x' % (b"1" * 5000)),
-    response(200, b"[" * 200_000),
+    response(200, b'{"revision":7}'),
+    response(200, b'{"revision":%s}x' % (b"1" * 5000), MARK),
+    response(200, b"[" * 200_000, MARK),
     response(200, b"<html>", MARK),
     response(200, b'{"revision":7}', MARK + b"Content-Encoding: gzip\r\n"),
     response(200, b'{"revision":7}', MARK + b"Transfer-Encoding: gzip, chunked\r\n"),
     response(404, b'{"code":"NotFound"}'),
-    response(404, b'{"code":"route-not-found"}'),
+    response(404, b'{"code":"key-not-found"}'),
+    response(423, b'{"code":"lock-held"}'),
     response(403, b'{"code":"forbidden"}'),
     response(409, b'{"code":"lease-not-found"}'),
     response(410, b'{"code":"api-retired"}'),
@@ -109,7 +108,7 @@ class ForeignResponsesTest(LeasesTestCase):
         interim = b"HTTP/1.1 102 X\r\n\r\nHTTP/1.1 103 X\r\nLink: </a>\r\n\r\n"
         for content in [
             interim + response(200, b'{"revision":7}', MARK),
-            response(200, b'{"revision":7}', b"Content-Encoding: Identity\r\n"),
+            response(200, b'{"revision":7}', MARK + b"Content-Encoding: Identity\r\n"),
         ]:
             self.assertEqual(7, self.connect(RawServer(self, content).url).kv.put("a", ""))
         for content in [
@@ -119,13 +118,6 @@ class ForeignResponsesTest(LeasesTestCase):
             with self.assert_code("forbidden"):
                 self.connect(RawServer(self, content).url).kv.put("a", "")
 
-    def test_refusal_of_a_mock_counts_without_an_outcome(self):
-        server = RawServer(self, response(404, b'{"code":"key-not-found"}'))
-        self.assertIsNone(self.connect(server.url).kv.get("a"))
-        server.content = response(423, b'{"code":"lock-held"}')
-        self.assertRaises(lockstep.BusyError, self.connect(server.url).lock, "a")
-        self.assertEqual(2, server.requests)
-
     def test_request_names_the_version_of_the_project(self):
         pom = (Path(__file__).parents[3] / "pom.xml").read_text("utf-8")
         version, proxy = re.search(r"<revision>([\d.]+)", pom)[1], Proxy(self)
@@ -133,37 +125,14 @@ class ForeignResponsesTest(LeasesTestCase):
         agent = proxy.details[0][1]["User-Agent"]
         self.assertEqual(f"lockstep-python/{version}", agent, "update _attempt.py")
 
-    def test_lock_works_behind_a_proxy_that_hides_the_headers(self):
-        proxy = Proxy(self)
-        proxy.response_headers = {}
-        client = self.connect(proxy.url)
-        with client.lock(self.name, ttl=TTL) as grant:
-            client.kv.put(self.name, "a", if_held=grant)
-            self.assertEqual("a", client.kv.get(self.name).text)
-            self.jumped += 0.5 * TTL
-            wait_until(lambda: grant.remaining > 0.6 * TTL)
-        frame = response(200, b'{"event":"synced","revision":7}\n', NDJSON)
-        with self.connect(RawServer(self, frame).url).watch("a", initial=True) as watch:
-            self.assertEqual(7, next(watch).revision)
-
-    def test_ids_and_claims_work_behind_a_proxy_that_hides_the_headers(self):
-        proxy = Proxy(self)
-        proxy.response_headers = {}
-        client = self.connect(proxy.url)
-        self.assertEqual(3, len(client.ids.reserve(self.name, 3)))
-        client.once(self.name, period="1", ttl=TTL).complete()
-        self.assertEqual("done", send("GET", f"/v1/once/{self.name}?period=1")["state"])
-
-    def test_idle_watch_opens_behind_a_proxy_that_hides_the_headers(self):
-        server = RawServer(self, response(200, b"", NDJSON))
-        self.connect(server.url).watch("a", from_revision=7).close()
-        self.assertEqual(1, server.requests)
+    def test_error_names_the_headers_that_a_proxy_must_pass(self):
+        error = self.failure(RawServer(self, response(200, b'{"revision":7}')))
+        self.assertIn("passes the headers Lockstep-*", str(error))
 
     def test_registration_rolls_back_only_a_value_that_a_node_refuses(self):
         problem = b'{"code":"value-too-large","outcome":"not_applied"}'
         for body, expected in [(problem, "old"), (b"too large", "new")]:
             proxy = Proxy(self)
-            proxy.response_headers = {}
             client = self.connect(proxy.url, timeout=BOUND)
             with client.register(self.name, "old", ttl=TTL) as registration:
 
@@ -210,17 +179,3 @@ class ForeignResponsesTest(LeasesTestCase):
         client._api.fail_over = time_out_and_go_on
         with client.watch("a", from_revision=7) as watch:
             self.assertEqual([7, 8], [next(watch).revision for _ in range(2)])
-
-
-class HiddenHeadersTest(LeasesTestCase):
-    def test_client_is_connected_behind_a_gateway_that_drops_all_headers(self):
-        gateway = ScriptedNode(self)
-        gateway.response_headers = {}
-
-        class NodesResponse(list):
-            def __getitem__(self, _):
-                return 200, send("GET", gateway.requests[-1].path)
-
-        gateway.responses, states = NodesResponse(), []
-        with self.connect(gateway.url).on_connection_change(states.append):
-            wait_until(lambda: lockstep.ConnectionState.CONNECTED in states)

@@ -53,7 +53,6 @@ class RenewalsTest(NodeTestCase):
         for old, new in [
             (b'"grants_held":1', b'"grants_held":0'),
             (b'"lost":[]', b'"lost":[],"lost_incomplete":true'),
-            (b'"lost":[]', b'"other":[]'),
         ]:
             self.proxy.rewrite = lambda _, body, old=old, new=new: body.replace(old, new)
             self.proxy.requests.clear()

@@ -10,7 +10,6 @@ from support import BOUND, ScriptedNode, TestCase
 OLD, NEW, OTHER = "a" * 16 + "b" * 16, "c" * 16 + "a" * 16, "d" * 32
 OK = (200, {"revision": 1})
 MISMATCH = (410, {"code": "cluster-mismatch", "outcome": "not_applied"})
-UNKNOWN = (400, {"code": "unknown-parameter", "outcome": "not_applied"})
 GET, PUT = Request("GET", "/v1/kv/a"), Request("PUT", "/v1/kv/a")
 
 
@@ -34,7 +33,7 @@ class ReplacedClusterTest(TestCase):
         serve(self.first, cluster, epoch)
         self.api.call(GET)
 
-    def test_writes_demand_no_cluster_in_epoch_zero_or_with_hidden_headers(self):
+    def test_writes_demand_no_cluster_in_epoch_zero_or_before_the_first_response(self):
         self.api.call(PUT)
         self.assertEqual([PUT.path], targets(self.first))
         self.see(OLD, 0)
@@ -52,22 +51,13 @@ class ReplacedClusterTest(TestCase):
         self.see(OLD, 0)
         self.see(OTHER, 1)
         renewal = Request("POST", "/v1/leases/1:renew", repeatable=True, single_attempt=True)
-        for node, refusal in ((self.first, MISMATCH), (self.second, UNKNOWN)):
-            serve(node, OLD, 0, refusal)
+        for node in (self.first, self.second):
+            serve(node, OLD, 0, MISMATCH)
             with self.assert_code("unreachable") as raised:
                 self.api.call(renewal)
             self.assertEqual("not_applied", raised.exception.outcome)
             self.assertIn("restart this program", str(raised.exception))
             self.assertEqual([f"{renewal.path}?cluster={OTHER}"], targets(node))
-
-    def test_old_release_of_the_current_cluster_gets_the_write_again_on_the_same_connection(self):
-        self.first.keep_alive = True
-        self.see(NEW, 1)
-        serve(self.first, NEW, 1, UNKNOWN, OK)
-        self.api.call(PUT)
-        refused, repeated = self.first.requests
-        self.assertIs(refused, repeated)
-        self.assertEqual(PUT.path, repeated.path)
 
     def test_cluster_with_a_lower_epoch_is_accepted_only_if_the_current_one_is_gone(self):
         self.see(NEW, 1)

@@ -78,7 +78,7 @@ class GiveBackRequestTest(TestCase):
         self.assertEqual([2], [report["shard"] for report in self.next_reports()])
 
     def test_refusal_is_logged_once_and_not_repeated(self) -> None:
-        for status, code in ((404, "unknown-verb"), (409, "level-too-low"), (403, "forbidden")):
+        for status, code in ((400, "bad-field"), (403, "forbidden")):
             node = ScriptedNode(self, (status, {"code": code}))
             api = self.connect(node.url)._api
             give_backs = GiveBacks(api, worker_lease())

@@ -1,4 +1,4 @@
-"""The calls for groups of shards against scripted responses, such as those of older nodes."""
+"""The calls for groups of shards against scripted responses."""
 
 import math
 import threading
@@ -16,6 +16,10 @@ TOTALS = {
     "overdue": 0,
     "reserved": 0,
     "unowned": 0,
+    "failing": 0,
+    "given_back": 0,
+    "long_reserved": 0,
+    "draining": 0,
 }
 WORKER = {
     "worker": "a",
@@ -25,6 +29,9 @@ WORKER = {
     "expires_in_ms": 0,
     "target": 1,
     "owned": 1,
+    "draining": False,
+    "given_back": 0,
+    "crash_loop": False,
 }
 SHARD = {"shard": 0, "state": "unowned"}
 DRAINED = (200, {"owned": 1})
@@ -41,7 +48,7 @@ class ScriptedGroupTest(TestCase):
         self.node = ScriptedNode(self, *responses)
         return self.connect(self.node.url)
 
-    def test_status_of_an_older_node_equals_one_with_only_the_released_fields(self) -> None:
+    def test_status_of_a_healthy_group_equals_one_with_the_defaults(self) -> None:
         worker = WorkerStatus("a", "active", None, 1, None, 0, 0, 1, 1)
         expected = GroupStatus(1, True, (worker,), (ShardStatus(0, "unowned", None, None, None),))
         self.assertEqual(expected, self.client((200, group())).shards("g").status())
@@ -61,18 +68,6 @@ class ScriptedGroupTest(TestCase):
         ls = self.client(*((200, page) for page in pages))
         self.assertEqual(["g"], [each.name for each in ls.shard_groups(problems=True)])
         self.assertEqual("/v1/shards?problems=true&after=f", self.node.requests[1].path)
-
-    def test_older_node_is_named_as_the_cause(self) -> None:
-        calls = {
-            "unknown-verb": lambda ls: ls.shards("g").drain("a"),
-            "unknown-parameter": lambda ls: list(ls.shard_groups(problems=True)),
-            "unknown-field": lambda ls: ls.shards("g", 1, initial_delay=1).run(print),
-        }
-        for (code, call), feature in zip(
-            calls.items(), ("draining", "problems", "initial_delay"), strict=True
-        ):
-            with self.assertRaisesRegex(lockstep.LockstepError, f"too old for {feature}"):
-                call(self.client((400, {"code": code})))
 
     def test_wait_for_a_drain_ends_when_the_worker_is_gone_or_no_longer_draining(self) -> None:
         for last, is_drained in (

@@ -11,7 +11,7 @@ from typing import Any
 
 import lockstep
 from lockstep import GrantLostError, GrantState, Shard
-from support import BOUND, TTL, LeasesTestCase, ScriptedNode, node_url, send, wait_until
+from support import BOUND, TTL, LeasesTestCase, node_url, send, wait_until
 
 
 class ShardsTest(LeasesTestCase):
@@ -198,9 +198,6 @@ class ShardsTest(LeasesTestCase):
         self.take(1)
         with self.assert_code("count-differs"):
             self.start(2).result(BOUND)
-        old = self.connect(ScriptedNode(self, (404, {"code": "no-such-route"})).url)
-        with self.assertRaisesRegex(lockstep.LockstepError, "too old for shards"):
-            old.shards(self.name, 1).run(self.task)
 
     def test_misuse_is_refused(self) -> None:
         async def coroutine(_: Shard) -> None: ...

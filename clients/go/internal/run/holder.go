@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -194,8 +193,6 @@ func (h *holder) skip(err error) error {
 		} else {
 			reason += ": try again later, or give a longer --wait"
 		}
-	} else if h.call.has("--cron") && (refusal.Code == "unknown-field" || strings.Contains(refusal.Message, "'period' is missing")) {
-		return usage("the node is too old for a schedule: upgrade the cluster (%s)", refusal.Code)
 	} else if refusal.Code != "period-done" {
 		return err
 	}

@@ -277,9 +277,8 @@ class Acquisition(Generic[G]):
         if "cron" in self._fields:
             due = read_due(granted.body["due"])
             period = granted.body["period"] if target.kind == "once" else ""
-        shares_token = target.kind == "semaphore"
-        if own_lease and self._fields.get("mode") == "shared":
-            shares_token = self._guards_accept_leases(lease_id)
+        is_shared = self._fields.get("mode") == "shared"
+        shares_token = target.kind == "semaphore" or (is_shared and own_lease is not None)
         cleanup, renewal = self._cleanups[-1], target.renewal(lease_id)
         timer = self._leases.start_renewing(
             cleanup, target.subject(), expiry, renewal, self._cancel
@@ -289,13 +288,6 @@ class Acquisition(Generic[G]):
         return Acquired(
             target, token, lease_id, timer, cleanup, own_lease, shares_token, due, period
         )
-
-    def _guards_accept_leases(self, lease_id: str) -> bool:
-        """They do from level 3 on, which is also when renewals report "lost"."""
-        if not self._leases.guards_accept_leases:
-            renewed = self._call(lease_renewal(lease_id).request)
-            self._leases.guards_accept_leases = "lost" in renewed.body
-        return self._leases.guards_accept_leases
 
     def _create(self, request: Request, ending: Callable[[str], Request]) -> Response:
         """Sends a request that creates a lease."""

@@ -29,8 +29,6 @@ _LIMIT_MIN = 0.1
 _LIMIT_MAX = 60.0
 # The client gives up a little later than the node, so that the node's reason arrives.
 _GRACE = 0.1
-# A node refuses the parameter `cluster` with these. Versions before 0.5.0 do not know it.
-_DEMAND_REFUSALS = ("cluster-mismatch", "unknown-parameter")
 
 
 class _SendAgainError(Exception):
@@ -58,7 +56,6 @@ class Attempt:
     end: float
     check: Callable[[], None]
     gone: str | None = None
-    _demands_cluster: bool = True
 
     def run(self, read: Reader[T]) -> T | LockstepError:
         """Returns the result or the node's refusal, or raises NetworkError."""
@@ -114,12 +111,11 @@ class Attempt:
         request, known, receipt = self.request, self.transport.cluster, self.receipt
         applied_before = receipt.maybe_applied
         while True:
-            demands = self._demands_cluster and request.may_demand_cluster
-            demanded = known.id_for_writes() if demands else None
+            demanded = known.id_for_writes() if request.may_demand_cluster else None
             target = request.target(wait, demanded)
             status = connection.send(request.method, target, headers, request.content())
             body = read_answer(connection, status, request)
-            is_refused = demanded and status >= 400 and body["code"] in _DEMAND_REFUSALS
+            is_refused = demanded and status >= 400 and body["code"] == "cluster-mismatch"
             if is_refused:
                 receipt.maybe_applied = applied_before
             cluster = connection.header("Lockstep-Cluster") or ""
@@ -132,9 +128,7 @@ class Attempt:
                 connection.check_line = partial(known.refuse_replaced, cluster)
                 return status, body
             if demanded == known.id:
-                if body["code"] == "cluster-mismatch":
-                    raise ReplacedClusterError  # A proxy hides the header of this node.
-                self._demands_cluster = False
+                raise ReplacedClusterError  # The refusal does not name the cluster of this node.
             # The same connection comes first, because a new one may reach another node.
             if not connection.is_reusable():
                 raise _SendAgainError

@@ -267,7 +267,10 @@ class Call:
             )
             return kind("unreachable", message, self._outcome())
         if self._foreign_status:
-            message = f"No node responded: {tried}. Check that each endpoint leads to Lockstep."
+            message = (
+                f"No node responded: {tried}. Check that each endpoint is a Lockstep node, or a"
+                " proxy that reaches one and passes the headers Lockstep-*."
+            )
             return kind("bad-response", message, self._outcome(), self._foreign_status)
         remedy = "Check the endpoints, and that the nodes run."
         if NO_SOCKET in self._failures.values():

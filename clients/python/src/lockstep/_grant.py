@@ -216,7 +216,7 @@ def as_guard(setting: str, grant: Guard) -> Guard:
 
 
 def guard_headers(grants: tuple[Guard, ...]) -> dict[str, str]:
-    """An older node would ignore If-Leader and write, but it refuses an If-Lock with a kind."""
+    """If-Lock names each kind of grant."""
     return {"If-Lock": ",".join(dict.fromkeys(map(_guard_text, grants)))} if grants else {}
 
 

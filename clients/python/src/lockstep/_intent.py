@@ -1,4 +1,4 @@
-"""The headers that let the cluster report deadlocks, holders and jobs. Older nodes ignore them."""
+"""The headers that let the cluster report deadlocks, holders and jobs."""
 
 import asyncio
 import contextvars

@@ -63,16 +63,11 @@ class _Parts:
 
 
 class Leases:
-    """The renewals, clean-ups and idle leases of one client.
-
-    Attributes:
-        guards_accept_leases: the client has seen that the cluster has at least level 3.
-    """
+    """The renewals, clean-ups and idle leases of one client."""
 
     def __init__(self, api: Api) -> None:
         self.api = api
         self._parts = PerProcess(lambda: _Parts(api))
-        self.guards_accept_leases = False
         self._stops = PerProcess(set[Callable[[], None]])
         api.holdings = self._holdings
 

@@ -191,9 +191,6 @@ class Renewer:
         elif not entry.renewal.checks_grant or _confirms_grant(result):
             _record(entry, response)
         else:
-            if "lost" not in result:
-                # Below cluster level 3, the renewal of a lease says nothing about its grants.
-                self._bulk_allowed_at = self._api.clock() + _BULK_PAUSE
             self._start([entry])
 
     def _send(self, request: Request, batch: list[_Entry]) -> Response:

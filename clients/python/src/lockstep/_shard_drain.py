@@ -5,10 +5,10 @@ from dataclasses import replace
 
 from ._api import Api
 from ._encoding import Json
-from ._errors import LockstepError, UnavailableError, UntrustedError, cancelled
+from ._errors import UnavailableError, UntrustedError, cancelled
 from ._grant import Target
 from ._request import Request
-from ._shard_join import call_group, explain_old_node
+from ._shard_join import call_group
 
 _PAUSE_MIN = 0.05
 _PAUSE_MAX = 1.0
@@ -27,10 +27,7 @@ class Drain:
         """Returns the number of shards that the workers still own."""
         body = {"workers": self._workers, "cancel": undo or None}
         request = Request("POST", f"{self._path}:drain", body=body, cancelled=self._is_cancelled)
-        try:
-            return int(self._api.call(request).body["owned"])
-        except LockstepError as error:
-            raise explain_old_node(error, "draining") from None
+        return int(self._api.call(request).body["owned"])
 
     def send_and_wait(self, wait: float) -> bool:
         """Returns whether the workers own nothing or are gone."""

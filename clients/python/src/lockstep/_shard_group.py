@@ -10,7 +10,6 @@ from functools import partial
 from ._api import Api
 from ._bodies import UnguardedBodyError, finish_work
 from ._encoding import Duration, Json, millis, seconds, ttl_text
-from ._errors import LockstepError
 from ._grant import Target
 from ._history import history_request, read_history
 from ._leases import Leases
@@ -20,7 +19,7 @@ from ._shard import Shard
 from ._shard_drain import Drain
 from ._shard_give_back import GiveBackRule
 from ._shard_history import GroupHistory, read_group_change
-from ._shard_join import Joiner, call_group, explain_old_node
+from ._shard_join import Joiner, call_group
 from ._shard_status import GroupStatus, GroupSummary, read_group_status, read_group_summary
 from ._shard_worker import TICK, ShardWorker
 
@@ -143,10 +142,7 @@ class ShardGroup:
         return Drain(self._leases.api, self._target, names, cancel)
 
     def _call(self, request: Request) -> Json:
-        try:
-            return self._leases.api.call(request).body
-        except LockstepError as error:
-            raise explain_old_node(error) from None
+        return self._leases.api.call(request).body
 
 
 class _ThreadRunner:
@@ -185,10 +181,7 @@ def group_pages(api: Api, prefix: str, problems: bool) -> Iterator[list[GroupSum
         raise TypeError(f"prefix is of the type {type(prefix).__name__}. Give a str.")
     query: Json = {"prefix": prefix or None, "problems": problems or None}
     while True:
-        try:
-            page = api.call(Request("GET", "/v1/shards", query)).body
-        except LockstepError as error:
-            raise explain_old_node(error, "problems=True" if problems else "shards") from None
+        page = api.call(Request("GET", "/v1/shards", query)).body
         yield list(map(read_group_summary, page["items"]))
         if not page["more"]:
             return
@@ -220,7 +213,6 @@ def worker_fields(
 
 
 def _delay_text(setting: str, delay: Duration) -> str | None:
-    """An older node refuses the field, so a join has it only if the user has set it."""
     delay_ms = millis(setting, delay)
     if delay_ms > _DELAY_MS_MAX:
         raise ValueError(f"{setting} is {delay_ms / 1000:g} s. Give at most 10 minutes.")

@@ -15,7 +15,6 @@ from ._request import Request
 from ._timer import LeaseTimer
 
 _RETRY_PAUSE = 0.5
-_DELAYS = "initial_delay and rebalance_delay"
 
 
 @dataclass(frozen=True)
@@ -53,8 +52,7 @@ class Joiner:
                 elif error.code == "count-differs" and self._has_joined:
                     given = None
                 elif not _may_succeed_later(error):
-                    feature = _DELAYS if error.code == "unknown-field" else "shards"
-                    raise explain_old_node(error, feature) from None
+                    raise
                 else:
                     if error.code not in logged:
                         logged.add(error.code)
@@ -90,13 +88,5 @@ def call_group(api: Api, request: Request) -> Json | None:
         return api.call(request).body
     except LockstepError as error:
         if error.code != "group-not-found":
-            raise explain_old_node(error) from None
+            raise
         return None
-
-
-def explain_old_node(error: LockstepError, feature: str = "shards") -> LockstepError:
-    if error.code in ("no-such-route", "unknown-verb", "unknown-field", "unknown-parameter"):
-        error.message = (
-            f"The node is too old for {feature}. Upgrade the cluster and raise its level."
-        )
-    return error

@@ -116,11 +116,8 @@ def read_group_summary(body: Json) -> GroupSummary:
 
 
 def _health(body: Json) -> Json:
-    """An older node sends none of these fields."""
     totals = ("failing", "given_back", "long_reserved", "draining")
-    return {name: body.get(name, 0) for name in totals} | {
-        "starts_in": _seconds(body, "starts_in_ms")
-    }
+    return {name: body[name] for name in totals} | {"starts_in": _seconds(body, "starts_in_ms")}
 
 
 def _read_worker(body: Json) -> WorkerStatus:
@@ -134,11 +131,11 @@ def _read_worker(body: Json) -> WorkerStatus:
         body["expires_in_ms"] / 1000,
         body["target"],
         body["owned"],
-        body.get("draining", False),
-        body.get("given_back", 0),
+        body["draining"],
+        body["given_back"],
         body.get("last_error"),
         _seconds(body, "waits_ms"),
-        body.get("crash_loop", False),
+        body["crash_loop"],
     )
 
 

@@ -142,10 +142,10 @@ class Stream(ABC, Generic[E]):
             self._over_quota_since = now
         return now - self._over_quota_since >= self._api.settings.timeout
 
-    def _connect(self, demand_cluster: bool = True) -> list[E]:
+    def _connect(self) -> list[E]:
         self._moves = self._api.mover.moves
         query = {**self._query, "initial": self._needs_state or None, "from": self._from}
-        if self._from is not None and demand_cluster:
+        if self._from is not None:
             query.update(self._cluster)
         headers = {"Accept": "application/x-ndjson"}
         request = Request(
@@ -163,9 +163,6 @@ class Stream(ABC, Generic[E]):
         except LockstepError as error:
             if error.status == 410 and self._from is not None:
                 return self._start_again(error.code)
-            if error.code == "unknown-parameter" and demand_cluster:
-                # During an upgrade, an older member does not know cluster and epoch.
-                return self._connect(demand_cluster=False)
             raise
         self._stream.stream(SILENCE_MAX)
         self._items, self._over_quota_since = [], None

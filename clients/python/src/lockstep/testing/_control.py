@@ -26,7 +26,7 @@ class Control:
         except OSError:
             reply = ""
         if not reply.startswith("ok"):
-            ended = "The node has ended, or its server is older than 0.7.0. See its log."
+            ended = "The node has ended. See its log."
             raise RuntimeError(reply.removeprefix("error ").strip() or ended)
 
     def close(self) -> None:

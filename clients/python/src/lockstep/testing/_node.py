@@ -62,7 +62,6 @@ class Node:
     def _start(self, options: list[str], cleanup: ExitStack) -> subprocess.Popen[bytes]:
         command, environment = find_server()
         command += ["node", "--id=n1", f"--data={self._folder / 'data'}", *options]
-        # An older server would refuse the option, but ignores the variable.
         environment["LOCKSTEP_ZOOKEEPER"] = self.zookeeper_connect_string
         environment["LOCKSTEP_TEST_CONTROL"] = str(self._control.port)
         with (self._folder / "log").open("wb") as log:

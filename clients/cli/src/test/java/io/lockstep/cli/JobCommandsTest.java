@@ -45,7 +45,7 @@ class JobCommandsTest {
   }
 
   private static String page(String... jobs) {
-    return "{'recording':true,'items':[" + String.join(",", jobs) + "]}";
+    return "{'items':[" + String.join(",", jobs) + "]}";
   }
 
   private static void assertHas(String text, String... parts) {
@@ -179,16 +179,6 @@ class JobCommandsTest {
     assertEquals("2027-03-29T01:00:00Z", lastBody().text("due"));
 
     assertHas(node.run(2, "jobs reopen plain --due 2027-03-29T03:00", PLAIN), "give --period");
-  }
-
-  @Test
-  void olderNodeGivesTheAdviceToUpgrade() {
-    for (String command : List.of("pause a --kind once", "reopen a --period p")) {
-      for (String refusal :
-          List.of(problem(404, "unknown-verb"), problem(405, "method-not-allowed"))) {
-        assertHas(node.run(1, "jobs " + command, refusal), "level 8: upgrade all nodes");
-      }
-    }
   }
 
   @ParameterizedTest

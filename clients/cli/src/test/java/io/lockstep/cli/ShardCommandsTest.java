@@ -2,7 +2,6 @@ package io.lockstep.cli;
 
 import static io.lockstep.cli.CannedNode.list;
 import static io.lockstep.cli.CannedNode.parse;
-import static io.lockstep.cli.CannedNode.problem;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands for shards, with the responses of older nodes and of rare states. */
+/** The commands for shards, with the responses of rare states. */
 class ShardCommandsTest {
   private static final String DRAINING = "{'owned':2}";
 
@@ -28,12 +27,10 @@ class ShardCommandsTest {
   }
 
   @Test
-  void groupWithoutWorkersIsNotBalancedEvenIfTheNodeSaysSo() {
-    String idle = group("g", 0, "'unowned':4");
+  void groupWithoutWorkersIsShownAsIdle() {
+    String idle = group("g", 0, "'unowned':4,'balanced':false");
     assertHas("and no worker, so nobody works on them.", node.run(0, "shards g", idle));
-    assertHas("\"balanced\":false", node.run(0, "shards g -o json", idle));
     assertHas("g 4 0 0 0 0 0 4 no -", node.run(0, "shards", list(idle)));
-    assertHas("\"balanced\":false", node.run(0, "shards -o json", list(idle)));
   }
 
   @Test
@@ -129,7 +126,6 @@ class ShardCommandsTest {
     assertHas("\"owned\":2", node.run(0, "shards drain g a -o json", DRAINING));
     assertHas("Cancelled the drain of 'a'.", node.run(0, "shards drain g a --cancel", DRAINING));
     assertEquals(3, node.requests.size());
-    assertHas("Upgrade", node.run(1, "shards drain g a", problem(404, "unknown-verb")));
   }
 
   @ParameterizedTest

@@ -10,11 +10,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commands for ZooKeeper's tree, with the responses of older nodes and of rare states. */
+/** The commands for ZooKeeper's tree, with the responses of rare states. */
 class TreeCommandsTest {
-  private static final String LEVEL_4 = "{'level':4}";
   private static final String REMOVED = "{'id':'0x1f','expires_in_ms':9000,'ephemeral_count':2}";
   private static final String PREVIEW =
       "{'to_revision':7,'revision':9,'created':3,'updated':0,'skipped':1,'hidden':2,'changes':["
@@ -28,31 +26,9 @@ class TreeCommandsTest {
     node.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "show",
-        "list",
-        "sizes",
-        "history /a",
-        "holder /a",
-        "sessions",
-        "remove-session 0x1",
-        "revert /a --to 5m"
-      })
-  void nodeWithoutTheRoutesIsNamedAsTooOld(String command) {
-    assertHas("the node is too old", node.run(1, "tree " + command, problem(404, "no-such-route")));
-  }
-
   @Test
-  void lowLevelIsNamedAsTheCauseOfAnEmptyTree() {
-    String cause = "at level 4, and ZooKeeper's tree needs level 5";
-    assertHas(cause, node.run(1, "tree show /a", problem(404, "node-not-found"), LEVEL_4));
-    assertHas(cause, node.run(0, "tree list", "{'path':'/','nodes':4,'children':[]}", LEVEL_4));
-    assertHas(cause, node.run(0, "tree sessions", "{'sessions':[]}", LEVEL_4));
-    assertHas(
-        "does not exist",
-        node.run(1, "tree show /a", problem(404, "node-not-found"), problem(403, "forbidden")));
+  void missingNodeIsExplained() {
+    assertHas("does not exist", node.run(1, "tree show /a", problem(404, "node-not-found")));
   }
 
   @Test
@@ -66,7 +42,7 @@ class TreeCommandsTest {
     String changes = "{'changes':[],'hidden':2,'oldest_revision':1,'more':%s,'next':'n'}";
     String first = changes.formatted(true);
     String last = changes.formatted(false);
-    assertHas("ACLs hide 4 changes", node.run(0, "tree history /a", first, last, "{'level':5}"));
+    assertHas("ACLs hide 4 changes", node.run(0, "tree history /a", first, last));
   }
 
   @Test

@@ -77,7 +77,5 @@ public interface Admin {
    * Lists the groups of shards that {@linkplain ShardGroupHealth.Summary#hasProblems have
    * problems}.
    */
-  default Stream<ShardGroupHealth.Summary> shardGroupsWithProblems(String prefix) {
-    throw Defaults.unsupported(this, "shardGroupsWithProblems");
-  }
+  Stream<ShardGroupHealth.Summary> shardGroupsWithProblems(String prefix);
 }

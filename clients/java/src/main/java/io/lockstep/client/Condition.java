@@ -13,8 +13,7 @@ import io.lockstep.client.internal.RequestOption;
 public interface Condition extends PutOption {
   /**
    * The cluster still counts this grant as held. Else the code is {@code stale-token}, and the
-   * grant is {@link Grant.State#LOST} at once, unless it is a shard. Grants other than locks need a
-   * cluster at level 3 or higher.
+   * grant is {@link Grant.State#LOST} at once, unless it is a shard.
    */
   static Condition ifHeld(Grant grant) {
     return Guard.conditionOf(grant);

@@ -3,14 +3,9 @@ package io.lockstep.client;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The shared parts of the default methods. The client's own classes override those methods. */
+/** The shared parts of the default methods. */
 final class Defaults {
   private Defaults() {}
-
-  static UnsupportedOperationException unsupported(Object implementation, String method) {
-    return new UnsupportedOperationException(
-        implementation.getClass().getName() + " does not implement " + method + ". Override it.");
-  }
 
   /** Throws the failure of an acquire, unless it says that the wait is over. */
   static Optional<Grant> emptyIfBusy(LockstepException failure) {

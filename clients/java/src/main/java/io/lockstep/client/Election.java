@@ -22,9 +22,7 @@ public interface Election {
 
   /** As {@link LockBuilder#whileHolding}. */
   @CheckReturnValue
-  default Election whileHolding(String leaseId, long token) {
-    throw Defaults.unsupported(this, "whileHolding");
-  }
+  Election whileHolding(String leaseId, long token);
 
   /** Sets the value that the candidate publishes when it is elected, such as its address. */
   @CheckReturnValue
@@ -42,9 +40,7 @@ public interface Election {
    * other leader, each new value, and nothing when the election becomes vacant. It runs on the
    * observer's thread, whose handler of uncaught exceptions gets its exceptions.
    */
-  default LeaderObserver observe(Consumer<Optional<Leader>> listener) throws InterruptedException {
-    throw Defaults.unsupported(this, "observe");
-  }
+  LeaderObserver observe(Consumer<Optional<Leader>> listener) throws InterruptedException;
 
   /** Follows the leader without campaigning, for {@link LeaderObserver#leader}. */
   default LeaderObserver observe() throws InterruptedException {
@@ -80,7 +76,5 @@ public interface Election {
    * Campaigns on a thread of its own, again after each term, until you close the candidacy. It
    * keeps trying while the cluster is unreachable.
    */
-  default Candidacy start(Candidacy.Listener listener) {
-    throw Defaults.unsupported(this, "start");
-  }
+  Candidacy start(Candidacy.Listener listener);
 }

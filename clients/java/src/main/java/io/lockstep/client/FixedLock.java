@@ -7,8 +7,6 @@ import java.util.Optional;
 /**
  * A lock that ends at a fixed time, even if its holder still works. The client does not renew it.
  * It is thread-safe and belongs to no thread.
- *
- * <p>{@link #extend} and {@link #releaseAfter} need a cluster at level 3 or higher.
  */
 public interface FixedLock {
   /** Returns the name of the lock, or the first name of several locks. */
@@ -18,9 +16,7 @@ public interface FixedLock {
   long token();
 
   /** As {@link Grant#due}. */
-  default Optional<OffsetDateTime> due() {
-    return Optional.empty();
-  }
+  Optional<OffsetDateTime> due();
 
   /** Returns the time until the lock ends, or zero if it has ended or you have released it. */
   Duration remaining();
@@ -36,11 +32,9 @@ public interface FixedLock {
   /**
    * Sets the result that the release reports to the history and to the list of jobs.
    *
-   * @return false if this implementation reports no results; the client's own locks return true
+   * @return always true
    */
-  default boolean trySetResult(WorkResult result) {
-    return false;
-  }
+  boolean trySetResult(WorkResult result);
 
   /**
    * Releases the lock, also on an interrupted thread.

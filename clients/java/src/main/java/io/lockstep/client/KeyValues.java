@@ -23,9 +23,7 @@ public interface KeyValues {
    * Condition#ifHeld} for this grant. Its other reads have no guard. A revert cannot have one
    * either, so {@code previewRevert} of the view throws {@link UnsupportedOperationException}.
    */
-  default KeyValues guardedBy(Grant grant) {
-    throw Defaults.unsupported(this, "guardedBy");
-  }
+  KeyValues guardedBy(Grant grant);
 
   /** Reads a key. The result is empty if the key does not exist. */
   Optional<KeyValue> get(Bytes key);
@@ -124,9 +122,7 @@ public interface KeyValues {
    * @param guards conditions on grants
    * @throws ConflictException if the conflicts last for the client's timeout
    */
-  default Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> function, Condition... guards) {
-    throw Defaults.unsupported(this, "update");
-  }
+  Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> function, Condition... guards);
 
   /** Calls {@link #update(Bytes, Function, Condition...)} with text. */
   default String update(
@@ -179,7 +175,7 @@ public interface KeyValues {
 
   /**
    * Adds to a counter if the sum is from {@code min} to {@code max}. Returns the sum, or nothing if
-   * it is outside these bounds. Needs a cluster at level 3 or higher.
+   * it is outside these bounds.
    */
   OptionalLong addWithin(String key, long delta, long min, long max, Condition... conditions);
 

@@ -40,18 +40,14 @@ public interface LockBuilder {
    * as overdue meanwhile.
    */
   @CheckReturnValue
-  default LockBuilder maxHold(Duration time) {
-    throw Defaults.unsupported(this, "maxHold");
-  }
+  LockBuilder maxHold(Duration time);
 
   /**
    * Lets the cluster end the wait if it is part of a deadlock. The call then throws a {@link
-   * LockstepException} with the code {@code deadlock}. Below level 6 the wait goes on.
+   * LockstepException} with the code {@code deadlock}.
    */
   @CheckReturnValue
-  default LockBuilder failOnDeadlock() {
-    throw Defaults.unsupported(this, "failOnDeadlock");
-  }
+  LockBuilder failOnDeadlock();
 
   /**
    * Names a grant that will not be released before this wait ends, so that the cluster can find
@@ -59,21 +55,15 @@ public interface LockBuilder {
    * #asLock}.
    */
   @CheckReturnValue
-  default LockBuilder whileHolding(String leaseId, long token) {
-    throw Defaults.unsupported(this, "whileHolding");
-  }
+  LockBuilder whileHolding(String leaseId, long token);
 
   /** Makes the lock a job, so that {@code lockstep jobs} lists its runs. */
   @CheckReturnValue
-  default LockBuilder job() {
-    return this;
-  }
+  LockBuilder job();
 
   /** As {@link #job()}. The job is late if a whole period, 1 s to 366 days, has no success. */
   @CheckReturnValue
-  default LockBuilder job(Duration every) {
-    return this;
-  }
+  LockBuilder job(Duration every);
 
   /**
    * As {@link #job()}. The job is late if no run begins by a due time plus the grace. The lock does
@@ -81,18 +71,11 @@ public interface LockBuilder {
    * It needs a builder with one name and without {@link #job(Duration)}.
    */
   @CheckReturnValue
-  default LockBuilder job(Schedule schedule) {
-    throw Defaults.unsupported(this, "job");
-  }
+  LockBuilder job(Schedule schedule);
 
-  /**
-   * As {@link #job()}, and the run withdraws the schedule that the cluster has for the job. Below
-   * level 9 the schedule stays.
-   */
+  /** As {@link #job()}, and the run withdraws the schedule that the cluster has for the job. */
   @CheckReturnValue
-  default LockBuilder unscheduledJob() {
-    return job();
-  }
+  LockBuilder unscheduledJob();
 
   /** Shares the lock with other shared holders. Several locks together cannot be shared. */
   @CheckReturnValue
@@ -140,9 +123,7 @@ public interface LockBuilder {
    * this future with {@code join}, {@code get} or {@code copy} after such a release, the client
    * acquires again.
    */
-  default CompletableFuture<Grant> acquireAsync(Duration wait) {
-    throw Defaults.unsupported(this, "acquireAsync");
-  }
+  CompletableFuture<Grant> acquireAsync(Duration wait);
 
   /**
    * Acquires the lock, runs the task, and releases the lock when the task has ended. If the lock
@@ -166,9 +147,7 @@ public interface LockBuilder {
   }
 
   /** As {@link #run}, and returns the result of the task. */
-  default <T> T call(Duration wait, Computation<T> task) throws InterruptedException {
-    throw Defaults.unsupported(this, "call");
-  }
+  <T> T call(Duration wait, Computation<T> task) throws InterruptedException;
 
   /**
    * Starts {@link #run} on a thread of the client. The future completes after the release, or fails
@@ -183,27 +162,19 @@ public interface LockBuilder {
   }
 
   /** As {@link #runAsync}, and completes with the result of the task. */
-  default <T> CompletableFuture<T> callAsync(Duration wait, Computation<T> task) {
-    throw Defaults.unsupported(this, "callAsync");
-  }
+  <T> CompletableFuture<T> callAsync(Duration wait, Computation<T> task);
 
   /**
    * Returns the lock as a re-entrant {@link java.util.concurrent.locks.Lock}. It never stops the
    * work: guard each write with its grant.
    */
   @CheckReturnValue
-  default FencedLock asLock() {
-    throw Defaults.unsupported(this, "asLock");
-  }
+  FencedLock asLock();
 
   /** Returns the shared and the exclusive side of the lock. It needs a builder with one name. */
   @CheckReturnValue
-  default FencedReadWriteLock asReadWriteLock() {
-    throw Defaults.unsupported(this, "asReadWriteLock");
-  }
+  FencedReadWriteLock asReadWriteLock();
 
   /** Reads the holders and the queue of the lock. It needs a builder with one name. */
-  default LockStatus status() {
-    throw Defaults.unsupported(this, "status");
-  }
+  LockStatus status();
 }

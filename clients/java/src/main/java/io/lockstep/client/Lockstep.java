@@ -62,9 +62,7 @@ public interface Lockstep extends AutoCloseable {
    * latest due time as the period.
    */
   @CheckReturnValue
-  default Once once(String name, Schedule schedule) {
-    throw Defaults.unsupported(this, "once");
-  }
+  Once once(String name, Schedule schedule);
 
   /** Describes the work of a period that you name, such as {@code 2026-11-21}. */
   @CheckReturnValue
@@ -72,15 +70,11 @@ public interface Lockstep extends AutoCloseable {
 
   /** Describes a group of 1 to 10,000 shards. All its workers must give the same count. */
   @CheckReturnValue
-  default ShardGroup shards(String group, int count) {
-    throw Defaults.unsupported(this, "shards");
-  }
+  ShardGroup shards(String group, int count);
 
   /** Describes an existing group of shards, whatever its count. */
   @CheckReturnValue
-  default ShardGroup shards(String group) {
-    throw Defaults.unsupported(this, "shards");
-  }
+  ShardGroup shards(String group);
 
   /** Returns the operations on leases. */
   Leases leases();
@@ -108,18 +102,14 @@ public interface Lockstep extends AutoCloseable {
    * Writes a key that exists until you close the registration, or for at most the ttl (1 s to 24 h)
    * after this client has ended. It needs the permission {@code lease write}.
    */
-  default Registration register(String key, String value, Duration ttl) {
-    throw Defaults.unsupported(this, "register");
-  }
+  Registration register(String key, String value, Duration ttl);
 
   /**
    * Calls the listener with the state of the connection, and then with each change. While a
    * listener exists, the client checks the connection once a second. All listeners run on the
    * thread that checks, so they should return quickly.
    */
-  default Subscription onConnectionChange(Consumer<ConnectionState> listener) {
-    throw Defaults.unsupported(this, "onConnectionChange");
-  }
+  Subscription onConnectionChange(Consumer<ConnectionState> listener);
 
   /** Returns the latch of this name. */
   Latch latch(String name);
@@ -137,21 +127,17 @@ public interface Lockstep extends AutoCloseable {
   ClientStatistics statistics();
 
   /** Returns the operations for administrators, and the lists of locks, elections and leases. */
-  default Admin admin() {
-    throw Defaults.unsupported(this, "admin");
-  }
+  Admin admin();
 
   /** Returns the calls for any route of the HTTP API. */
-  default HttpApi http() {
-    throw Defaults.unsupported(this, "http");
-  }
+  HttpApi http();
 
   /** Returns the quotas of prefixes and users, and their usage. */
   Quotas quotas();
 
   /**
    * Prefers a zone for the cluster's leader. The empty name removes the preference. The call does
-   * not wait for the leadership to move. It needs level 3 and the permission {@code cluster admin}.
+   * not wait for the leadership to move. It needs the permission {@code cluster admin}.
    */
   void setLeaderZone(String zone);
 

@@ -18,9 +18,7 @@ public interface Once {
 
   /** As {@link LockBuilder#maxHold}. */
   @CheckReturnValue
-  default Once maxHold(Duration time) {
-    throw Defaults.unsupported(this, "maxHold");
-  }
+  Once maxHold(Duration time);
 
   /**
    * States how often the work of a named period is due: 1 s to 366 days. The job is late if a whole
@@ -29,9 +27,7 @@ public interface Once {
    * @throws IllegalArgumentException if the periods come from a length or a {@link Schedule}
    */
   @CheckReturnValue
-  default Once every(Duration interval) {
-    throw Defaults.unsupported(this, "every");
-  }
+  Once every(Duration interval);
 
   /** Claims the period. The result is empty only if its work is running or done. */
   Optional<Claim> tryClaim();
@@ -63,7 +59,5 @@ public interface Once {
    * @return false if another client has done the work
    * @throws BusyException if the other run outlasts a wait that is above zero
    */
-  default boolean run(Duration wait, Task task) throws InterruptedException {
-    throw Defaults.unsupported(this, "run");
-  }
+  boolean run(Duration wait, Task task) throws InterruptedException;
 }

@@ -49,9 +49,7 @@ public interface PrefixCache extends AutoCloseable {
    * Calls a listener once when the updates have ended, also if they have ended already. It runs on
    * a thread of the client, and gets the exception that reads now throw.
    */
-  default void onEnd(Consumer<LockstepException> listener) {
-    throw Defaults.unsupported(this, "onEnd");
-  }
+  void onEnd(Consumer<LockstepException> listener);
 
   /** Stops the updates. */
   @Override

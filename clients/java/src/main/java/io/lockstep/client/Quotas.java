@@ -35,8 +35,7 @@ public interface Quotas {
    * The usage of one prefix or user.
    *
    * @param name the prefix, or the name of the user
-   * @param used the present usage. The map lists {@link Limit#HISTORY_BYTES} and later limits only
-   *     if they are set, but {@code get} finds {@code HISTORY_BYTES} for each quota
+   * @param used the present usage, also for limits that are not set
    * @param quota the limits that are set
    */
   record Usage(Bytes name, Map<Limit, Long> used, Map<Limit, Long> quota) {}

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The times at which a job is due. It is immutable: each setter returns a new schedule.
  *
  * <p>A schedule starts nothing. The cluster computes the due time of each start from the leader's
- * clock, and reports the job as late if no run begins. It needs a cluster at level 8 or higher.
+ * clock, and reports the job as late if no run begins.
  */
 public final class Schedule {
   private static final Duration GRACE_MIN = Duration.ofSeconds(1);

@@ -12,21 +12,15 @@ public interface SemaphoreBuilder {
 
   /** As {@link LockBuilder#maxHold}. */
   @CheckReturnValue
-  default SemaphoreBuilder maxHold(Duration time) {
-    throw Defaults.unsupported(this, "maxHold");
-  }
+  SemaphoreBuilder maxHold(Duration time);
 
   /** As {@link LockBuilder#failOnDeadlock}. */
   @CheckReturnValue
-  default SemaphoreBuilder failOnDeadlock() {
-    throw Defaults.unsupported(this, "failOnDeadlock");
-  }
+  SemaphoreBuilder failOnDeadlock();
 
   /** As {@link LockBuilder#whileHolding}. */
   @CheckReturnValue
-  default SemaphoreBuilder whileHolding(String leaseId, long token) {
-    throw Defaults.unsupported(this, "whileHolding");
-  }
+  SemaphoreBuilder whileHolding(String leaseId, long token);
 
   /** Sets the number of permits, by default 1. */
   @CheckReturnValue
@@ -55,9 +49,7 @@ public interface SemaphoreBuilder {
   Grant acquire(Duration wait) throws InterruptedException;
 
   /** Starts {@link #acquire}, as {@link LockBuilder#acquireAsync} does. */
-  default CompletableFuture<Grant> acquireAsync(Duration wait) {
-    throw Defaults.unsupported(this, "acquireAsync");
-  }
+  CompletableFuture<Grant> acquireAsync(Duration wait);
 
   /** Runs the task under the permits, as {@link LockBuilder#runAsync} does. */
   default CompletableFuture<Void> runAsync(Duration wait, LockBuilder.Task task) {
@@ -65,7 +57,5 @@ public interface SemaphoreBuilder {
   }
 
   /** As {@link #runAsync}, and completes with the result of the task. */
-  default <T> CompletableFuture<T> callAsync(Duration wait, LockBuilder.Computation<T> task) {
-    throw Defaults.unsupported(this, "callAsync");
-  }
+  <T> CompletableFuture<T> callAsync(Duration wait, LockBuilder.Computation<T> task);
 }

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * A group of shards and the settings of a worker. The cluster gives each shard to one worker of the
- * group. Each setter returns a new, immutable object. Groups need a cluster at level 4 or higher.
+ * group. Each setter returns a new, immutable object.
  */
 public interface ShardGroup {
   /** The work on one shard. */
@@ -63,47 +63,35 @@ public interface ShardGroup {
 
   /**
    * Lets a group without workers wait up to 10 minutes for more of them, so that the first does not
-   * take all shards. Each join in that time starts the delay again, up to five delays in all. It
-   * needs level 5.
+   * take all shards. Each join in that time starts the delay again, up to five delays in all.
    */
   @CheckReturnValue
-  default ShardGroup initialDelay(Duration delay) {
-    throw Defaults.unsupported(this, "initialDelay");
-  }
+  ShardGroup initialDelay(Duration delay);
 
   /**
    * Lets the worker take only unowned and drained shards for up to 10 minutes after its join. A
    * rolling update that starts a new worker and then drains an old one thus moves each shard once.
-   * It needs level 5.
    */
   @CheckReturnValue
-  default ShardGroup rebalanceDelay(Duration delay) {
-    throw Defaults.unsupported(this, "rebalanceDelay");
-  }
+  ShardGroup rebalanceDelay(Duration delay);
 
   /**
    * Sets how long a task must keep failing before the worker gives its shard back, by default 10 s.
    * Choose more than the outages that all workers share, as of their database.
    */
   @CheckReturnValue
-  default ShardGroup giveBackAfter(Duration time) {
-    throw Defaults.unsupported(this, "giveBackAfter");
-  }
+  ShardGroup giveBackAfter(Duration time);
 
   /**
    * Gives a shard back with the first 200 bytes of the exception's {@code toString()}, and not only
    * with its type. Everybody who may read the group sees them.
    */
   @CheckReturnValue
-  default ShardGroup reportErrorMessages(boolean report) {
-    throw Defaults.unsupported(this, "reportErrorMessages");
-  }
+  ShardGroup reportErrorMessages(boolean report);
 
   /** Sets the listener for the worker's joins and shards. */
   @CheckReturnValue
-  default ShardGroup listener(Listener listener) {
-    throw Defaults.unsupported(this, "listener");
-  }
+  ShardGroup listener(Listener listener);
 
   /**
    * Sets the source of the tasks' threads, by default daemon threads of the platform. For thousands
@@ -133,9 +121,9 @@ public interface ShardGroup {
    *   <li>If a task returns or throws without such an interrupt, the client logs that and starts it
    *       again after 0.1 to 10 s. An {@link Error} of a task ends this method.
    *   <li>If a task throws three times in a row, each time within 30 s, and has failed for the time
-   *       of {@link #giveBackAfter}, the client gives its shard back. At level 5 the shard then
-   *       moves if another worker can take it. Everybody who may read the group sees the type of
-   *       the exception.
+   *       of {@link #giveBackAfter}, the client gives its shard back. The shard then moves if
+   *       another worker can take it. Everybody who may read the group sees the type of the
+   *       exception.
    * </ul>
    *
    * <p>Before this method ends, it interrupts all tasks, renews the lease until they have ended,
@@ -157,21 +145,16 @@ public interface ShardGroup {
   ShardGroupStatus status();
 
   /** Reads the {@link #status} together with the group's failures, drains and delays. */
-  default ShardGroupHealth health() {
-    throw Defaults.unsupported(this, "health");
-  }
+  ShardGroupHealth health();
 
   /**
    * Asks workers to hand their shards over. Until its lease ends, a draining worker gets or keeps a
-   * shard only if no other worker can take it. It needs level 5 and the permission {@code shard
-   * write}.
+   * shard only if no other worker can take it. It needs the permission {@code shard write}.
    *
    * @return the number of shards that the workers still own
    * @throws LockstepException with the code {@code worker-not-found}; then none of them drains
    */
-  default int drain(String... workers) {
-    throw Defaults.unsupported(this, "drain");
-  }
+  int drain(String... workers);
 
   /**
    * Drains workers, and waits until they own nothing or are gone. The wait outlasts an outage, and
@@ -191,15 +174,11 @@ public interface ShardGroup {
    * @param progress gets each status after which the wait goes on, on this thread
    * @return the last status
    */
-  default DrainStatus drainAndWait(Duration wait, Consumer<DrainStatus> progress, String... workers)
-      throws InterruptedException {
-    throw Defaults.unsupported(this, "drainAndWait");
-  }
+  DrainStatus drainAndWait(Duration wait, Consumer<DrainStatus> progress, String... workers)
+      throws InterruptedException;
 
   /** Lets draining workers take their share again. */
-  default void cancelDrain(String... workers) {
-    throw Defaults.unsupported(this, "cancelDrain");
-  }
+  void cancelDrain(String... workers);
 
   /** Describes a read of the group's past changes. */
   ShardHistory history();

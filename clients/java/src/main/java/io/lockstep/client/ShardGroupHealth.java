@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a group of shards, with its failures, drains and delays. A cluster below level 5 has
- * none of these.
+ * The state of a group of shards, with its failures, drains and delays.
  *
  * @param summary the counts
  * @param workers the workers, in the same order as in {@code status}

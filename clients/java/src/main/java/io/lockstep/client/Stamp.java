@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The time and author of a revision. Revisions from before level 3 have no stamp.
+ * The time and author of a revision. Old data can have revisions without one.
  *
  * @param time the time by the leader's clock. It never goes backwards
  * @param author the user; empty if the cluster made the change, as when a lease expires

@@ -53,8 +53,6 @@ public interface Watch extends AutoCloseable {
      * @throws IllegalStateException without {@link #initial} or {@link #from}, because the watch
      *     would miss the changes before its first connection
      */
-    default Watch openInBackground() {
-      throw Defaults.unsupported(this, "openInBackground");
-    }
+    Watch openInBackground();
   }
 }

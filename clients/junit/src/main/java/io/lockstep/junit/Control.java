@@ -48,8 +48,7 @@ final class Control implements AutoCloseable {
         throw new IllegalStateException(reply.substring("error ".length()));
       }
     } catch (IOException e) {
-      throw new IllegalStateException(
-          "the node has ended, or its server is older than 0.7.0: see its log", e);
+      throw new IllegalStateException("the node has ended: see its log", e);
     } finally {
       lock.unlock();
     }

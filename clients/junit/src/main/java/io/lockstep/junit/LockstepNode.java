@@ -79,7 +79,7 @@ public final class LockstepNode implements AutoCloseable {
     if (!stallThreshold.isEmpty()) {
       environment.put("LOCKSTEP_STALL_THRESHOLD", stallThreshold);
     }
-    if (zooKeeper != null) { // An older server would refuse the option, but ignores the variable.
+    if (zooKeeper != null) {
       environment.put("LOCKSTEP_ZOOKEEPER", zooKeeper);
     }
     List<String> command = builder.command();

@@ -82,10 +82,7 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
         client, prefix, periods, Objects.requireNonNull(schedules, "schedules"));
   }
 
-  /**
-   * Returns a provider whose runs withdraw the schedules that the cluster has for their jobs. Below
-   * level 9 the schedules stay.
-   */
+  /** Returns a provider whose runs withdraw the schedules that the cluster has for their jobs. */
   public LockstepLockProvider withoutSchedules() {
     return new LockstepLockProvider(client, prefix, periods, null);
   }
@@ -101,7 +98,7 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
     String name = configuration.getName();
     try {
       return tryAcquire(configuration)
-          .map(lock -> new JobRun(client, lock))
+          .map(JobRun::new)
           .map(run -> new JobLock(configuration, run, JobLocks.register(name, run)));
     } catch (LockstepException e) {
       throw failure("take", prefix + name, e);
@@ -127,8 +124,8 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
     }
     try {
       return builder.job(schedule.get()).tryAcquireFor(ttl);
-    } catch (LockstepException | UnsupportedOperationException e) {
-      if (e instanceof LockstepException error && !canConcernSchedule(error)) {
+    } catch (LockstepException e) {
+      if (!canConcernSchedule(e)) {
         throw e;
       }
       // If this fails too, the schedule was not the cause.
@@ -145,7 +142,7 @@ public final class LockstepLockProvider implements ExtensibleLockProvider {
   }
 
   private static boolean canConcernSchedule(LockstepException error) {
-    return error.status() == 400 || error.status() == 422 || error.code().equals("level-too-low");
+    return error.status() == 400 || error.status() == 422;
   }
 
   private static Duration ttl(LockConfiguration configuration) {

@@ -4,25 +4,20 @@ import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.Output;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ApiResponse;
-import io.lockstep.client.Claim;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Claims periods in the best way that the cluster allows: in its record of the schedule; below
- * level 5 with {@code once}; and if that is refused, without any claim. A job that shares the name
- * of a more frequent one works without a claim too.
+ * Claims periods in the cluster's record of the schedule. A job that shares the name of a more
+ * frequent one works without a claim.
  */
 final class BackupClaims {
   static final String CLUSTER_HEADER = "Lockstep-Cluster";
-
-  private static final List<String> WITHOUT_SCHEDULES = List.of("level-too-low", "no-such-route");
 
   /** The answer to a claim. */
   sealed interface Answer {}
@@ -59,7 +54,7 @@ final class BackupClaims {
   Answer claim(Duration patience) {
     ApiResponse schedule = schedule();
     if (schedule != null && belongsToAnotherJob(schedule.json())) {
-      return new Claimed(new UnrecordedClaim(null), clusterOf(schedule), host.now());
+      return new Claimed(new NoClaim(), clusterOf(schedule), host.now());
     }
     Json body =
         Json.object()
@@ -67,15 +62,7 @@ final class BackupClaims {
             .put("ttl", plan.ttl().toMillis() + "ms");
     ApiRequest request = ApiRequest.post(RecordedClaim.path(plan.name()) + ":claim").body(body);
     long sent = host.nanos();
-    ApiResponse response;
-    try {
-      response = host.client().http().call(request.retry(ApiRequest.Retry.REPEATABLE));
-    } catch (LockstepException e) {
-      if (!WITHOUT_SCHEDULES.contains(e.code())) {
-        throw e;
-      }
-      return claimWithOnce(clusterOf(e.response().orElseThrow(() -> e)));
-    }
+    ApiResponse response = host.client().http().call(request.retry(ApiRequest.Retry.REPEATABLE));
     Json answer = response.json();
     if (!answer.has("token")) {
       return new NotClaimed(
@@ -132,37 +119,6 @@ final class BackupClaims {
     return true;
   }
 
-  private Answer claimWithOnce(String cluster) {
-    warnOnce(
-        "the cluster is below level 5, so it does not record backups, and neither 'lockstep status'"
-            + " nor an alert reports a missing one: upgrade the nodes, and run 'lockstep upgrade'");
-    Instant now = host.now();
-    String name = "lockstep-backup/" + plan.name();
-    try {
-      Claim claim = host.client().once(name, plan.periodOf(now).toString()).ttl(plan.ttl()).claim();
-      return new Claimed(new UnrecordedClaim(claim), cluster, now);
-    } catch (LockstepException e) {
-      if (e.code().equals("period-done")) {
-        return new NotClaimed(true, plan.untilNextPeriod(now));
-      }
-      if (e.code().equals("period-running")) {
-        return new NotClaimed(false, Duration.ofMillis(e.problem().number("expires_in_ms", 0)));
-      }
-      // A client without credentials gets 401 if the user anonymous lacks the permission.
-      if (e.status() != 401 && e.status() != 403 && !e.code().endsWith("quota-exceeded")) {
-        throw e;
-      }
-      warnOnce(
-          "each scheduler with a folder of its own takes a backup, because the cluster refuses the"
-              + " claim of '"
-              + name
-              + "': "
-              + e.code()
-              + ". It needs the permissions once:write and lease:write, and room in the quotas");
-      return new Claimed(new UnrecordedClaim(null), cluster, now);
-    }
-  }
-
   /** The id becomes part of a file name, so any other text counts as unknown. */
   private static String clusterOf(ApiResponse response) {
     return response
@@ -177,33 +133,21 @@ final class BackupClaims {
     }
   }
 
-  /** A claim of {@code once}, or none. The cluster learns only that the period is complete. */
-  private record UnrecordedClaim(@Nullable Claim claim) implements BackupClaim {
+  /** The cluster learns nothing about this backup. */
+  private record NoClaim() implements BackupClaim {
     @Override
     public void begins(String step) {}
 
     @Override
-    public void check() {
-      if (claim != null && !claim.isHeld()) {
-        throw BackupClaim.lost();
-      }
-    }
+    public void check() {}
 
     @Override
     public void failed(String reason, boolean retries) {}
 
     @Override
-    public void saved(long revision, Instant time, String place) {
-      if (claim != null) {
-        claim.complete();
-      }
-    }
+    public void saved(long revision, Instant time, String place) {}
 
     @Override
-    public void close() {
-      if (claim != null) {
-        claim.close();
-      }
-    }
+    public void close() {}
   }
 }

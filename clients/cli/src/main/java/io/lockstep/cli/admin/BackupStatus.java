@@ -13,7 +13,7 @@ final class BackupStatus {
 
   static List<String> lines(Json cluster) {
     if (!cluster.has("backups")) {
-      return List.of(LABEL + "not recorded below level 5");
+      return List.of(); // The node has no state yet.
     }
     List<Json> schedules = cluster.list("backups");
     return schedules.isEmpty()

@@ -29,7 +29,7 @@ final class DebugArchive {
 
   /**
    * Adds the reports of a node, unless the archive has them. A part that fails is listed as a
-   * problem, for example the diagnostics of an older node.
+   * problem.
    *
    * @param node returns the body for a target
    * @throws LockstepException if the node gives no status, or the first one refuses the client

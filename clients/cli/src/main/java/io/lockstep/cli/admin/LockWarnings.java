@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the problems of the locks that the user may read. An older node reports none. */
+/** Reads the problems of the locks that the user may read. */
 public final class LockWarnings {
   private static final Duration TIMEOUT_MAX = Duration.ofSeconds(5);
 

@@ -10,18 +10,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Warns about the groups in which nobody works on some shards. */
 final class ShardWarnings {
   private static final int NAMED_GROUPS_MAX = 10;
 
-  /** The plain list of an older node has 1,000 groups a page, and a cluster at most 10,000. */
+  /** A page can be empty although more follow, so this bounds the time of the command. */
   private static final int PAGES_MAX = 10;
 
   private static final Duration TIMEOUT_MAX = Duration.ofSeconds(5);
-  private static final Set<String> NO_FILTER = Set.of("unknown-parameter", "level-too-low");
 
   /** A field that counts shards, and its description. */
   private record Problem(String field, String text) {}
@@ -42,17 +40,10 @@ final class ShardWarnings {
     this.timeout = Collections.min(List.of(timeout, TIMEOUT_MAX));
   }
 
-  /** Never fails. The list is empty if the node has no shards, or the user may not list them. */
+  /** Never fails. The list is empty if the user may not list the groups. */
   List<String> read() {
     try {
-      try {
-        return read("/v1/shards?problems");
-      } catch (LockstepException e) {
-        if (!NO_FILTER.contains(e.code())) {
-          throw e;
-        }
-        return read("/v1/shards");
-      }
+      return readPages();
     } catch (UnavailableException e) {
       return List.of(
           "The groups of shards could not be checked (" + e.code() + "). Try 'lockstep shards'.");
@@ -61,11 +52,11 @@ final class ShardWarnings {
     }
   }
 
-  private List<String> read(String target) {
+  private List<String> readPages() {
     List<String> warnings = new ArrayList<>();
     String after = null;
     for (int pages = 0; pages < PAGES_MAX; pages++) {
-      Json page = page(target, after);
+      Json page = page(after);
       page.list("items").forEach(group -> addWarning(group, warnings));
       if (warnings.size() > NAMED_GROUPS_MAX) {
         warnings.subList(NAMED_GROUPS_MAX, warnings.size()).clear();
@@ -81,8 +72,8 @@ final class ShardWarnings {
   }
 
   /** The status is one node's view, so a stale read is enough. */
-  private Json page(String target, @Nullable String after) {
-    ApiRequest request = ApiRequest.get(target).query("consistency", "stale");
+  private Json page(@Nullable String after) {
+    ApiRequest request = ApiRequest.get("/v1/shards?problems").query("consistency", "stale");
     return api.call(request.query("after", after).timeout(timeout)).json();
   }
 

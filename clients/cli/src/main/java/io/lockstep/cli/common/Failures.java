@@ -26,7 +26,7 @@ public final class Failures {
     if (!remedy.isEmpty()) {
       line.append(". ").append(remedy);
     }
-    // Nodes of earlier versions do not give this advice.
+    // Not each such refusal has this advice, for example that of a node that is starting.
     if (isWithoutLeader(failure) && line.indexOf("lockstep recover") < 0) {
       line.append(". Start the voters that are down. ").append(RECOVERY);
     }

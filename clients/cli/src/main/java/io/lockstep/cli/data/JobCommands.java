@@ -9,7 +9,6 @@ import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
-import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.time.DateTimeException;
@@ -23,7 +22,6 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,11 +30,6 @@ import picocli.CommandLine.Parameters;
 
 /** {@code lockstep jobs}. */
 public final class JobCommands {
-  private static final String UPGRADE = "upgrade all nodes, and run 'lockstep upgrade'";
-  private static final String TOO_OLD = "the cluster records jobs from level 7 on: " + UPGRADE;
-  private static final Set<String> UNKNOWN_ROUTE =
-      Set.of("no-such-route", "unknown-verb", "method-not-allowed");
-
   private JobCommands() {}
 
   /** {@code jobs}. */
@@ -74,7 +67,7 @@ public final class JobCommands {
             ApiRequest.get("/v1/jobs")
                 .query("prefix", prefix)
                 .query("after", page.has("next") ? page.text("next") : null);
-        page = read(api(), consistency.addTo(request));
+        page = api().call(consistency.addTo(request)).json();
         jobs.addAll(page.list("items"));
       } while (page.flag("more"));
       jobs.removeIf(job -> onlyProblems && !JobOutput.hasProblem(job));
@@ -87,9 +80,7 @@ public final class JobCommands {
                   : JobOutput.list(jobs, times, onlyProblems));
       output().flush();
       jobs.forEach(job -> JobOutput.warning(job).ifPresent(output()::warn));
-      if (!page.flag("recording")) {
-        output().note(TOO_OLD);
-      } else if (page.flag("full")) {
+      if (page.flag("full")) {
         output().note("the list is full, so it may lack new jobs: use 'lockstep jobs forget'");
       }
       return ExitStatus.OK;
@@ -111,7 +102,7 @@ public final class JobCommands {
     }
 
     final String knownKind() {
-      return kind != null ? kind : read(api(), ApiRequest.get(path())).text("kind");
+      return kind != null ? kind : api().call(ApiRequest.get(path())).json().text("kind");
     }
 
     final ApiRequest post(String verb) {
@@ -130,7 +121,7 @@ public final class JobCommands {
 
     @Override
     protected int run() {
-      Json job = read(api(), consistency.addTo(ApiRequest.get(path()).query("kind", kind)));
+      Json job = api().call(consistency.addTo(ApiRequest.get(path()).query("kind", kind))).json();
       Times times = Times.of(invocation());
       if (!output().isJson()) {
         JobOutput.summary(job, times, output().isTerminal()).forEach(output()::line);
@@ -147,7 +138,7 @@ public final class JobCommands {
   public static final class Forget extends OfJob {
     @Override
     protected int run() {
-      Json result = read(api(), ApiRequest.delete(path()).query("kind", knownKind()));
+      Json result = api().call(ApiRequest.delete(path()).query("kind", knownKind())).json();
       return report(output(), result, "Forgot the job '" + name + "'.");
     }
   }
@@ -188,7 +179,7 @@ public final class JobCommands {
         body.put("until", time.toString());
         end = "until " + times.format(time);
       }
-      Json result = change(api(), post("pause").body(body));
+      Json result = api().call(post("pause").body(body)).json();
       return report(output(), result, "Paused the job '" + name + "' " + end + ".");
     }
   }
@@ -198,7 +189,7 @@ public final class JobCommands {
   public static final class Resume extends OfJob {
     @Override
     protected int run() {
-      Json result = change(api(), post("resume").body(Json.object()));
+      Json result = api().call(post("resume").body(Json.object())).json();
       return report(output(), result, "Resumed the job '" + name + "'.");
     }
   }
@@ -235,7 +226,7 @@ public final class JobCommands {
       ApiRequest request = ApiRequest.post("/v1/once/" + ApiRequest.escape(name) + ":reopen");
       Json result;
       try {
-        result = change(api(), request.body(Json.object().put(field, value)));
+        result = api().call(request.body(Json.object().put(field, value))).json();
       } catch (LockstepException e) {
         if (!e.code().equals("name-not-found")) {
           throw e;
@@ -258,7 +249,7 @@ public final class JobCommands {
     }
 
     private ZoneId zone() {
-      Json job = read(api(), ApiRequest.get(jobPath(name)).query("kind", "once"));
+      Json job = api().call(ApiRequest.get(jobPath(name)).query("kind", "once")).json();
       try {
         return ZoneId.of(job.get("schedule").text("zone", ""));
       } catch (DateTimeException e) {
@@ -288,28 +279,5 @@ public final class JobCommands {
       output.line(line);
     }
     return ExitStatus.OK;
-  }
-
-  /** Sends a request that nodes know from level 8 on. */
-  private static Json change(HttpApi api, ApiRequest request) {
-    try {
-      return api.call(request).json();
-    } catch (LockstepException e) {
-      if (UNKNOWN_ROUTE.contains(e.code())) {
-        throw CommandException.refused("this command needs a cluster at level 8: " + UPGRADE);
-      }
-      throw e;
-    }
-  }
-
-  private static Json read(HttpApi api, ApiRequest request) {
-    try {
-      return api.call(request).json();
-    } catch (LockstepException e) {
-      if (e.code().equals("no-such-route")) {
-        throw new CommandException(Failures.of(e).status(), TOO_OLD);
-      }
-      throw e;
-    }
   }
 }

@@ -44,9 +44,7 @@ public final class ShardCommands {
     protected int run() {
       if (group == null) {
         List<Json> items =
-            getAll(Targets.query(consistency.addTo(PATH), "prefix", prefix), "items").stream()
-                .map(ShardOutput::corrected)
-                .toList();
+            getAll(Targets.query(consistency.addTo(PATH), "prefix", prefix), "items");
         output().result(Json.object().put("items", items), ShardOutput.groups(items));
       } else if (prefix == null) {
         ShardOutput.print(get(consistency.addTo(path(PATH, group))), output());

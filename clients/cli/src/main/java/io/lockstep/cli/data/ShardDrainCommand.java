@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Ask workers to hand their shards over, for example before they stop.",
       "Until its lease ends, a draining worker gets or keeps a shard only if no other worker can"
-          + " take it. The cluster must be at level 5.",
+          + " take it.",
       "With --wait the command serves as a pod's preStop hook. It waits, also during an outage,"
           + " until the workers own nothing or are gone. It exits with 75 if they still own shards"
           + " after that time, and they keep draining."

@@ -17,11 +17,6 @@ final class ShardOutput {
 
   private ShardOutput() {}
 
-  /** Corrects a node of 0.4.0, which calls a group without workers balanced. */
-  static Json corrected(Json group) {
-    return group.number("worker_count") == 0 ? group.put("balanced", false) : group;
-  }
-
   static Table groups(List<Json> groups) {
     Table table =
         new Table(
@@ -64,8 +59,7 @@ final class ShardOutput {
     return notes.toString();
   }
 
-  static void print(Json response, Output output) {
-    Json group = corrected(response);
+  static void print(Json group, Output output) {
     if (output.isJson()) {
       output.json(group);
       return;

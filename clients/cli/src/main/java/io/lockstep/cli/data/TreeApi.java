@@ -6,7 +6,6 @@ import io.lockstep.cli.common.Failures;
 import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.ApiRequest;
-import io.lockstep.client.ApiRequest.Retry;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
@@ -25,7 +24,6 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
   static final int PAGE_MAX = 1_000;
 
   private static final String SESSIONS = "/v1/tree/sessions";
-  private static final int LEVEL = 5;
 
   /** Throws a usage error unless the value of {@code --limit} fits one page. */
   static int limit(int limit) {
@@ -61,15 +59,13 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
     return explain(() -> api.call(request).json());
   }
 
-  /** As {@link #call}, for a request that needs nodes of version 0.6. */
+  /** As {@link #call}, for a request that changes nodes. */
   Json edit(ApiRequest request) {
     try {
       return api.call(request).json();
     } catch (LockstepException e) {
       String message =
           switch (e.code()) {
-            case "no-such-route", "method-not-allowed" ->
-                "the node is too old for this command: upgrade the nodes";
             case "acl-denied" -> "an ACL forbids this: " + aclAdvice();
             case "node-not-empty" ->
                 "a node has children: 'tree delete --recursive' shows and deletes them";
@@ -117,24 +113,12 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
 
   private @Nullable String reword(String code) {
     return switch (code) {
-      case "no-such-route" ->
-          "the node is too old for ZooKeeper's tree: upgrade the nodes, and run 'lockstep upgrade'";
       case "acl-denied" -> "the node's ACL does not let you read it: " + aclAdvice();
-      case "node-not-found" ->
-          lowLevelOr("the node does not exist: 'lockstep tree history' shows a deletion");
+      case "node-not-found" -> "the node does not exist: 'lockstep tree history' shows a deletion";
       case "session-not-found" ->
-          lowLevelOr("the session has ended or never existed: see 'lockstep tree sessions'");
+          "the session has ended or never existed: see 'lockstep tree sessions'";
       default -> null;
     };
-  }
-
-  /** Names the cause of an empty result, if it is the level of the cluster. */
-  void noteLowLevel() {
-    String cause = lowLevelOr("");
-    if (!cause.isEmpty()) {
-      output.flush();
-      output.note(cause);
-    }
   }
 
   /** Says that ACLs have kept items out of a response. */
@@ -143,20 +127,6 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
       output.flush();
       output.note("ACLs hide " + Text.count(response.number("hidden"), noun) + ": " + aclAdvice());
     }
-  }
-
-  private String lowLevelOr(String otherwise) {
-    long level;
-    try {
-      level = api.call(ApiRequest.get("/v1/cluster").retry(Retry.NEVER)).json().number("level");
-    } catch (LockstepException e) {
-      // A user of the tree may lack the permission for the cluster.
-      return otherwise;
-    }
-    return level >= LEVEL
-        ? otherwise
-        : "the cluster is at level %s, and ZooKeeper's tree needs level %s: run 'lockstep upgrade'"
-            .formatted(level, LEVEL);
   }
 
   String aclAdvice() {

@@ -39,13 +39,6 @@ public final class TreeCommands {
       print(new TreeApi(api(), output(), digest.credentials()));
       return ExitStatus.OK;
     }
-
-    /** The root of an unused tree has only ZooKeeper's own three nodes below it. */
-    static void noteIfUnused(TreeApi tree, Json node) {
-      if (node.text("path").equals("/") && node.number("nodes") <= 4) {
-        tree.noteLowLevel();
-      }
-    }
   }
 
   /** {@code tree show}. */
@@ -68,7 +61,6 @@ public final class TreeCommands {
           output().line("... 'lockstep tree list' lists all children");
         }
       }
-      noteIfUnused(tree, node);
     }
   }
 
@@ -85,7 +77,6 @@ public final class TreeCommands {
       Json node = tree.readAll(() -> tree.get("nodes", path), "children");
       Json list = Json.object().put("path", node.get("path")).put("children", node.get("children"));
       output().result(list, TreeOutput.children(node));
-      noteIfUnused(tree, node);
     }
   }
 
@@ -139,7 +130,6 @@ public final class TreeCommands {
         output().note("listed the largest " + limit + ": a higher --limit lists more");
       }
       tree.noteHidden(sizes, "subtree");
-      noteIfUnused(tree, sizes);
     }
   }
 }

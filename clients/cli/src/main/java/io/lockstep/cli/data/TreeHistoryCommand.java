@@ -69,8 +69,5 @@ public final class TreeHistoryCommand extends ChangeListCommand {
   @Override
   void addNotes(Json response) {
     tree().noteHidden(response, "change");
-    if (response.list("changes").isEmpty()) {
-      tree().noteLowLevel();
-    }
   }
 }

@@ -95,7 +95,6 @@ public final class TreeRevertCommand extends ClusterCommand {
     long changes = changed(preview);
     if (changes == 0) {
       output().result(preview, "Nothing to revert.");
-      tree.noteLowLevel();
     } else if (confirmation.dryRun) {
       output().result(preview, "Nothing was changed.");
     } else {

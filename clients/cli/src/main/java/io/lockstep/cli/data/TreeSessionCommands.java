@@ -57,9 +57,6 @@ public final class TreeSessionCommands {
       } else {
         printer().session(result);
       }
-      if (id == null && result.list(field).isEmpty()) {
-        tree().noteLowLevel();
-      }
       return ExitStatus.OK;
     }
   }

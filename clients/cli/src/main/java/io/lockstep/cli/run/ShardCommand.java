@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
           + " A command that exits starts again after 0.1 to 10 seconds. The statuses 126 and 127"
           + " mean that it cannot be started, and end the worker if no other command runs.",
       "If a command fails three times in a row, each time within 30 seconds, and for the time of"
-          + " --give-back-after, the worker gives its shard back with the exit status. At level 5"
-          + " the shard then moves if another worker can take it. The status 0 is no failure.",
+          + " --give-back-after, the worker gives its shard back with the exit status."
+          + " The shard then moves if another worker can take it. The status 0 is no failure.",
       "When a shard must move, its command and all children get SIGTERM, and the shard moves"
           + " after they have ended. If renewals fail, all commands get SIGTERM when a quarter of"
           + " the ttl is left, and SIGKILL half a second before its end. The worker continues when"
@@ -76,7 +76,7 @@ public final class ShardCommand extends GuardedCommand {
       paramLabel = "DURATION",
       description =
           "How long a group without workers waits for more of them, so that the first does not"
-              + " take all shards: up to 10m (default 0s). It needs level 5.")
+              + " take all shards: up to 10m (default 0s).")
   Duration initialDelay = Duration.ZERO;
 
   @Option(
@@ -84,7 +84,7 @@ public final class ShardCommand extends GuardedCommand {
       paramLabel = "DURATION",
       description =
           "How long after its join the worker takes only unowned and drained shards: up to 10m"
-              + " (default 0s). It needs level 5.")
+              + " (default 0s).")
   Duration rebalanceDelay = Duration.ZERO;
 
   @Option(

@@ -147,9 +147,7 @@ final class Differences {
           stranger == SourceSettings.Stranger.NEEDS_SASL && !target.flag("sasl_required"),
           "ZooKeeper requires SASL, but Lockstep does not: set --zookeeper-sasl-required");
     }
-    if (target.has("sasl")) { // Nodes before version 0.6 do not report their settings.
-      compareSettings(source, usesSasl);
-    }
+    compareSettings(source, usesSasl);
     return found;
   }
 

@@ -49,19 +49,7 @@ class ShardWarningsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"400, unknown-parameter", "409, level-too-low"})
-  void olderNodeGivesItsPlainList(int status, String code) {
-    String fine = "{'items':[{'name':'fine','worker_count':1}],'more':true,'next':'n'}";
-
-    List<String> warnings = read(problem(status, code), fine, list(IDLE));
-
-    assertEquals(1, warnings.size());
-    assertTrue(warnings.getFirst().startsWith("The group 'idle'"), warnings::toString);
-    assertEquals("/v1/shards?consistency=stale&after=n", node.requests.getLast());
-  }
-
-  @ParameterizedTest
-  @CsvSource({"403, forbidden", "401, unauthenticated", "404, no-such-route"})
+  @CsvSource({"403, forbidden", "401, unauthenticated"})
   void refusedListGivesNoWarning(int status, String code) {
     assertEquals(List.of(), read(problem(status, code)));
   }

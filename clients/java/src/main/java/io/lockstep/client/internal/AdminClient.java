@@ -9,7 +9,6 @@ import io.lockstep.client.Json;
 import io.lockstep.client.LeaseInfo;
 import io.lockstep.client.LockInfo;
 import io.lockstep.client.Lockstep;
-import io.lockstep.client.LockstepException;
 import io.lockstep.client.Members;
 import io.lockstep.client.Quotas;
 import io.lockstep.client.ShardGroupHealth;
@@ -104,16 +103,7 @@ record AdminClient(Api api, Lockstep client) implements Admin {
 
   @Override
   public Stream<ShardGroupHealth.Summary> shardGroupsWithProblems(String prefix) {
-    Stream<Json> groups;
-    try {
-      groups = named("/v1/shards?problems", prefix);
-    } catch (LockstepException e) {
-      if (!e.code().equals("unknown-parameter") && !e.code().equals("level-too-low")) {
-        throw e;
-      }
-      groups = named("/v1/shards", prefix);
-    }
-    return groups.map(ShardJson::healthSummary).filter(ShardGroupHealth.Summary::hasProblems);
+    return named("/v1/shards?problems", prefix).map(ShardJson::healthSummary);
   }
 
   private Stream<Json> named(String path, String prefix) {

@@ -77,19 +77,6 @@ final class Attempt {
     return exchange(connect(credentials, request.purpose), request, target, headers, credentials);
   }
 
-  /** Uses the connection of a response if it is open, because a new one may reach another node. */
-  ResponseStream sendAfter(
-      ResponseStream earlier,
-      Request request,
-      Map<String, String> headers,
-      Credentials.Used credentials)
-      throws IOException, InterruptedException {
-    Connection connection = earlier.takeConnection();
-    return connection == null
-        ? send(request, headers, credentials)
-        : exchange(connection, request, request.target(), headers, credentials);
-  }
-
   /** Notes that the node has applied nothing, so the request counts as not sent. */
   void markRefused() {
     sent = false;

@@ -338,9 +338,7 @@ final class Call {
       }
       if (stream.status() >= 300 || stream.status() < 200) {
         Response error = readAll(stream, attempt.sentAt());
-        throw request.isOfEtcd()
-            ? Problems.ofEtcd(request, error)
-            : Problems.toException(request, error);
+        throw request.isOfEtcd() ? Problems.ofEtcd(request, error) : Problems.toException(error);
       }
       T result = reader.read(stream, attempt.sentAt());
       served(attempt.route());
@@ -441,12 +439,12 @@ final class Call {
     Response response = readAll(stream, sentAt);
     return request.isOfEtcd()
         ? ForeignResponse.requireOfEtcd(request, response)
-        : ForeignResponse.requireSuccess(request, response);
+        : ForeignResponse.requireSuccess(response);
   }
 
   private ResponseStream beginStream(ResponseStream stream, long sentAt) throws ForeignResponse {
     if (!request.isOfEtcd()) {
-      ForeignResponse.requireStream(request, stream, sentAt);
+      ForeignResponse.requireStream(stream, sentAt);
     }
     return stream.withoutDeadline();
   }

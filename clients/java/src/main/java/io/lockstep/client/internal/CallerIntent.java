@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a request for a grant that travel in headers. Older nodes ignore them.
+ * The parts of a request for a grant that travel in headers.
  *
  * @param holding LEASE:TOKEN for each grant that the caller keeps until its wait ends
  */

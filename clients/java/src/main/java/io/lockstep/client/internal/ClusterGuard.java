@@ -49,29 +49,23 @@ final class ClusterGuard {
         return requireCurrent(attempt, attempt.send(request, headers, credentials), credentials);
       }
       ResponseStream response = attempt.sendTo(demanded, request, headers, credentials);
-      boolean oldRelease = hasProblem(response, 400, "unknown-parameter");
-      if (!oldRelease && !hasProblem(response, 410, "cluster-mismatch")) {
+      if (!isMismatch(response)) {
         return requireCurrent(attempt, response, credentials);
       }
       attempt.markRefused();
-      requireCurrent(attempt, response, credentials);
-      if (!demanded.equals(api.cluster.id())) {
-        response.close();
-      } else if (oldRelease) {
-        return requireCurrent(
-            attempt, attempt.sendAfter(response, request, headers, credentials), credentials);
-      } else {
-        response.close();
-        throw new Replaced(); // A proxy hides the header of this node.
+      requireCurrent(attempt, response, credentials).close();
+      if (demanded.equals(api.cluster.id())) {
+        throw new Replaced(); // The refusal does not name the cluster of this node.
       }
     }
   }
 
-  private static boolean hasProblem(ResponseStream response, int status, String code)
+  private static boolean isMismatch(ResponseStream response)
       throws IOException, InterruptedException {
-    return response.status() == status
-        && code.equals(
-            new Response(response, response.peekAll(), 0).objectOrEmpty().get("code").asText());
+    return response.status() == 410
+        && "cluster-mismatch"
+            .equals(
+                new Response(response, response.peekAll(), 0).objectOrEmpty().get("code").asText());
   }
 
   private ResponseStream requireCurrent(

@@ -101,7 +101,7 @@ final class Failures {
       String message =
           "No node responded: %s. Check that each endpoint is a Lockstep node, or a proxy that"
                   .formatted(tried)
-              + " reaches one.";
+              + " reaches one and passes the headers Lockstep-*.";
       return LockstepException.of(lastForeign, Json.object(), outcome, message);
     }
     String remedy =

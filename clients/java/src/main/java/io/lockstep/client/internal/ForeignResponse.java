@@ -18,9 +18,8 @@ final class ForeignResponse extends ProtocolException {
   }
 
   /** Returns a successful response, unless it is foreign. */
-  static Response requireSuccess(Request request, Response response) throws ForeignResponse {
-    if (isEncoded(response.head)
-        || !(isMarked(response.head) || UnmarkedResponses.isSuccess(request, response))) {
+  static Response requireSuccess(Response response) throws ForeignResponse {
+    if (isEncoded(response.head) || !isMarked(response.head)) {
       throw new ForeignResponse(response);
     }
     return response;
@@ -38,28 +37,26 @@ final class ForeignResponse extends ProtocolException {
   }
 
   /** Closes a successful response whose body has not been read, if it is foreign. */
-  static void requireStream(Request request, ResponseStream stream, long sentAt)
-      throws ForeignResponse {
-    if (isEncoded(stream) || !(isMarked(stream) || UnmarkedResponses.isStream(request, stream))) {
+  static void requireStream(ResponseStream stream, long sentAt) throws ForeignResponse {
+    if (isEncoded(stream) || !isMarked(stream)) {
       stream.close();
       throw new ForeignResponse(new Response(stream, new byte[0], sentAt));
     }
   }
 
-  /** Returns the body of an error response, unless it is foreign. */
+  /** Returns the body of an error response, unless it is foreign. Only a node names an outcome. */
   static Json requireProblem(Response response) throws ForeignResponse {
     Json problem = response.objectOrEmpty();
     if (!problem.get("code").isText()
-        || !(isMarked(response.head) || UnmarkedResponses.isProblem(response.status(), problem))) {
+        || !(isMarked(response.head) || problem.get("outcome").isText())) {
       throw new ForeignResponse(response);
     }
     return problem;
   }
 
   /** Returns whether this is a 304 or 307 of a node. They have no body. */
-  static boolean isRedirectionOfNode(Request request, Response response) {
-    return (response.status() == 304 || response.status() == 307)
-        && (isMarked(response.head) || UnmarkedResponses.isRedirection(request, response.head));
+  static boolean isRedirectionOfNode(Response response) {
+    return (response.status() == 304 || response.status() == 307) && isMarked(response.head);
   }
 
   /** A node's 503 for {@code /readyz} is its only error without a code. */

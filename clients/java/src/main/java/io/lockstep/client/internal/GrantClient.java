@@ -25,7 +25,6 @@ final class GrantClient {
   final LeaseClient leases;
   final ThreadHolds holds = new ThreadHolds();
   private final LocalQueues queues;
-  private volatile boolean guardsAcceptLease;
 
   GrantClient(Api api, LeaseClient leases) {
     this.api = api;
@@ -82,11 +81,7 @@ final class GrantClient {
 
   private Response send(
       GrantRequest request, Duration outageMax, Function<Request, Response> call) {
-    try {
-      return call.apply(prepareImmediate(request, outageMax));
-    } catch (LockstepException e) {
-      throw request.explain(e);
-    }
+    return call.apply(prepareImmediate(request, outageMax));
   }
 
   private Request prepareImmediate(GrantRequest request, Duration outageMax) {
@@ -123,7 +118,7 @@ final class GrantClient {
       if (e.code().equals("interrupted") && Thread.interrupted()) {
         throw new InterruptedException("The wait for " + request.names() + " was interrupted.");
       }
-      throw request.explain(e);
+      throw e;
     }
   }
 
@@ -158,15 +153,6 @@ final class GrantClient {
     if (wait.isNegative()) {
       throw new IllegalArgumentException("The wait is negative. Give zero or more.");
     }
-  }
-
-  /** Guards accept a lease from level 3 on, which is also when renewals begin to have "lost". */
-  boolean guardsAcceptLease(String lease) throws InterruptedException {
-    if (!guardsAcceptLease
-        && api.callInterruptibly(LeaseClient.renewal(lease)).json().has("lost")) {
-      guardsAcceptLease = true;
-    }
-    return guardsAcceptLease;
   }
 
   /** The default owner. It avoids a lookup in the DNS, which can take seconds. */

@@ -2,7 +2,6 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Grant.Kind;
 import io.lockstep.client.Json;
-import io.lockstep.client.LockstepException;
 import io.lockstep.client.Schedule;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,23 +46,6 @@ record GrantRequest(
 
   boolean hasSchedule() {
     return fields.containsKey("cron");
-  }
-
-  /** An older node refuses the fields of a schedule, or misses the period of a claim. */
-  LockstepException explain(LockstepException failure) {
-    boolean tooOld =
-        hasSchedule()
-            && failure.response().isPresent()
-            && failure.status() == 400
-            && (failure.code().equals("unknown-field")
-                || failure.problem().text("field", "").equals("period"));
-    if (!tooOld) {
-      return failure;
-    }
-    String message =
-        "The node is too old for a schedule. Upgrade all nodes, and run 'lockstep upgrade'.";
-    return LockstepException.of(
-        failure.response().orElseThrow(), failure.problem(), failure.outcome(), message);
   }
 
   boolean isShared() {

@@ -35,10 +35,7 @@ public record Guard(Grant.Kind kind, String name, long token, @Nullable String l
     return RequestOption.guard(this, null);
   }
 
-  /**
-   * Returns the value of the header. A node of an older release would ignore If-Leader and write
-   * without the guard, but it refuses an If-Lock with a kind.
-   */
+  /** Returns the value for If-Lock, which names each kind of grant. */
   String headerValue() {
     String holder = lease == null ? "" : ";lease=" + lease;
     String ofKind = kind == Grant.Kind.LOCK ? "" : ";kind=" + kindName();

@@ -30,7 +30,9 @@ final class KnownCluster {
   private final AtomicReference<State> state =
       new AtomicReference<>(new State("", UNKNOWN_EPOCH, List.of()));
 
-  /** Returns the empty string if a proxy hides the header, or if the node has no cluster yet. */
+  /**
+   * Returns the empty string if the response is not from a node, or if the node has no cluster yet.
+   */
   static String idOf(ResponseStream response) {
     return response.header("Lockstep-Cluster").orElse("");
   }

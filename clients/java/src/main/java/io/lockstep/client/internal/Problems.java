@@ -9,8 +9,8 @@ import java.util.StringJoiner;
 final class Problems {
   private Problems() {}
 
-  static LockstepException toException(Request request, Response response) throws ForeignResponse {
-    if (ForeignResponse.isRedirectionOfNode(request, response)) {
+  static LockstepException toException(Response response) throws ForeignResponse {
+    if (ForeignResponse.isRedirectionOfNode(response)) {
       String message =
           response.status() == 304
               ? "The resource has not changed. Omit If-None-Match to read it."
@@ -34,7 +34,7 @@ final class Problems {
   /** The caller reads the error of etcd's gateway from the response. */
   static LockstepException ofEtcd(Request request, Response response) throws ForeignResponse {
     try {
-      return toException(request, response);
+      return toException(response);
     } catch (ForeignResponse e) {
       ForeignResponse.requireOfEtcd(request, response);
       String message = response.endpoint() + " responded with status " + response.status() + ".";

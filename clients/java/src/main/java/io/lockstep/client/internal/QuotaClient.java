@@ -71,8 +71,7 @@ record QuotaClient(Api api) implements Quotas {
   }
 
   private static Usage usageOf(Json row, String nameField) {
-    Map<Limit, Long> quota = numbers(row.get("quota"));
-    return new Usage(KeyJson.name(row, nameField), new UsedLimits(numbers(row), quota), quota);
+    return new Usage(KeyJson.name(row, nameField), numbers(row), numbers(row.get("quota")));
   }
 
   private static Map<Limit, Long> numbers(Json json) {

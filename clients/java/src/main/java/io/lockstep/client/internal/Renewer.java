@@ -286,17 +286,12 @@ final class Renewer {
     } else if (entry.isConfirmedBy(result)) {
       entry.renewed(result, sentAt);
     } else {
-      if (!result.has("lost")) {
-        // Below cluster level 3, the renewal of a lease says nothing about its grants.
-        bulkAllowedAt = clock.nanos() + BULK_PAUSE;
-      }
       renewSingly(entry);
     }
   }
 
   private static boolean confirmsGrant(Json result) {
-    return result.has("lost")
-        && result.list("lost").isEmpty()
+    return result.list("lost").isEmpty()
         && !result.flag("lost_incomplete")
         && result.number("grants_held", 0) > 0;
   }

@@ -113,15 +113,6 @@ public final class ResponseStream implements ApiStream {
     }
   }
 
-  /** Returns the connection after {@link #peekAll}, or null if it cannot take another request. */
-  @Nullable Connection takeConnection() {
-    if (keepsAlive() && detached.compareAndSet(false, true)) {
-      return connection;
-    }
-    close();
-    return null;
-  }
-
   /** Lets the body last for any time. Each read then has its own limit on silence. */
   ResponseStream withoutDeadline() {
     connection.clearDeadline();

@@ -50,7 +50,7 @@ final class ResumingWatch implements ApiWatch {
   /** Opens a watch. Only this first connection fails if the cluster is unreachable. */
   static ResumingWatch open(Api api, Target target) throws InterruptedException {
     ResumingWatch watch = new ResumingWatch(api, target, null);
-    watch.connect(false);
+    watch.connect();
     return watch;
   }
 
@@ -103,7 +103,7 @@ final class ResumingWatch implements ApiWatch {
 
   private void reconnect() throws InterruptedException {
     try {
-      connect(true);
+      connect();
       overQuotaSince = null;
       outageLogged = false;
     } catch (LockstepException e) {
@@ -137,17 +137,14 @@ final class ResumingWatch implements ApiWatch {
     return now - since >= api.settings().timeout().toNanos();
   }
 
-  private void connect(boolean demandCluster) throws InterruptedException {
+  private void connect() throws InterruptedException {
     moves = api.mover.moves();
     ResponseStream opened;
     try {
-      opened = api.open(request(demandCluster));
+      opened = api.open(request());
     } catch (LockstepException e) {
       if (e.status() == 410 && !Failures.isTemporary(e) && position >= 0) {
         reset(e.code());
-      } else if (demandCluster && e.code().equals("unknown-parameter")) {
-        // During an upgrade, an older member does not know the parameters cluster and epoch.
-        connect(false);
       } else {
         throw e;
       }
@@ -164,7 +161,7 @@ final class ResumingWatch implements ApiWatch {
     }
   }
 
-  private Request request(boolean demandCluster) {
+  private Request request() {
     Request request =
         KeyJson.request(Request::get, "/v1/watch/", target.name())
             .header("Accept", "application/x-ndjson")
@@ -175,10 +172,7 @@ final class ResumingWatch implements ApiWatch {
     if (position == INITIAL) {
       request.query("initial", true);
     } else if (position != NOW) {
-      request.query("from", position + 1);
-      if (demandCluster) {
-        request.query("cluster", cluster).query("epoch", epoch);
-      }
+      request.query("from", position + 1).query("cluster", cluster).query("epoch", epoch);
     }
     return request;
   }

@@ -1,7 +1,6 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Grant;
-import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.ShardGroup;
 import java.util.HexFormat;
@@ -41,13 +40,6 @@ final class ShardClient {
         task -> Threads.daemon("shard", task),
         reason -> {},
         new ShardGroup.Listener() {});
-  }
-
-  /** Gives the refusal of an older node a message that says what its release lacks. */
-  static LockstepException nodeTooOld(LockstepException refusal, String lack) {
-    String message = "The node's release " + lack + ". Upgrade all members of the cluster.";
-    return new LockstepException(
-        refusal.code(), refusal.outcome(), refusal.status(), message, refusal);
   }
 
   String newWorkerName() {

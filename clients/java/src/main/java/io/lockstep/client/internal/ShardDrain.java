@@ -31,11 +31,7 @@ final class ShardDrain {
 
   /** Returns the number of shards that the workers still own. */
   int send(boolean cancel) {
-    try {
-      return (int) api.call(request(cancel)).json().number("owned");
-    } catch (LockstepException e) {
-      throw explain(e);
-    }
+    return (int) api.call(request(cancel)).json().number("owned");
   }
 
   DrainStatus sendAndWait(Duration wait, Consumer<DrainStatus> progress)
@@ -58,7 +54,7 @@ final class ShardDrain {
         status = read();
       } catch (LockstepException e) {
         if (!Failures.isTemporary(e)) {
-          throw explain(e);
+          throw e;
         }
         outage = e;
       }
@@ -109,11 +105,5 @@ final class ShardDrain {
 
   private static Duration shorter(Duration a, Duration b) {
     return Collections.min(List.of(a, b));
-  }
-
-  private static LockstepException explain(LockstepException failure) {
-    return failure.code().equals("unknown-verb")
-        ? ShardClient.nodeTooOld(failure, "cannot drain workers")
-        : failure;
   }
 }

@@ -9,8 +9,6 @@ import io.lockstep.client.ShardGroupHealth;
 import io.lockstep.client.ShardGroupStatus;
 import io.lockstep.client.ShardHistory;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
@@ -57,12 +55,12 @@ record ShardGroupRequest(
 
   @Override
   public ShardGroup initialDelay(Duration delay) {
-    return withDelay("initial_delay", delay);
+    return with(request.with("initial_delay", delay));
   }
 
   @Override
   public ShardGroup rebalanceDelay(Duration delay) {
-    return withDelay("rebalance_delay", delay);
+    return with(request.with("rebalance_delay", delay));
   }
 
   @Override
@@ -188,17 +186,5 @@ record ShardGroupRequest(
   private ShardGroup with(GiveBacks.Policy policy) {
     return new ShardGroupRequest(
         client, request, count, policy, threads, retryListener, workerListener);
-  }
-
-  /** Omits a delay of zero, because a cluster below level 5 refuses the field. */
-  private ShardGroup withDelay(String field, Duration delay) {
-    if (!delay.isZero()) {
-      return with(request.with(field, delay));
-    }
-    Map<String, Object> fields = new HashMap<>(request.fields());
-    fields.remove(field);
-    return with(
-        new GrantRequest(
-            request.kind(), request.names(), request.ttl(), Map.copyOf(fields), request.intent()));
   }
 }

@@ -28,17 +28,16 @@ final class ShardJson {
         (int) json.number("overdue"),
         (int) json.number("reserved"),
         (int) json.number("unowned"),
-        // A node of 0.4.0 calls a group without workers balanced.
-        json.flag("balanced") && json.number("worker_count") > 0);
+        json.flag("balanced"));
   }
 
   static ShardGroupHealth.Summary healthSummary(Json json) {
     return new ShardGroupHealth.Summary(
         summary(json),
-        (int) json.number("failing", 0),
-        (int) json.number("given_back", 0),
-        (int) json.number("long_reserved", 0),
-        (int) json.number("draining", 0),
+        (int) json.number("failing"),
+        (int) json.number("given_back"),
+        (int) json.number("long_reserved"),
+        (int) json.number("draining"),
         duration(json, "starts_in_ms"));
   }
 
@@ -92,7 +91,7 @@ final class ShardJson {
     return new ShardGroupHealth.Worker(
         json.text("worker"),
         json.flag("draining"),
-        (int) json.number("given_back", 0),
+        (int) json.number("given_back"),
         optional(json, "last_error"),
         json.flag("crash_loop"),
         duration(json, "waits_ms"));

@@ -82,10 +82,6 @@ final class ShardWorker {
     String code = failure.code();
     if (code.equals("interrupted") && Thread.interrupted()) {
       throw new InterruptedException(group.request().subject() + " was interrupted.");
-    } else if (code.equals("no-such-route")) {
-      throw ShardClient.nodeTooOld(failure, "has no shards");
-    } else if (code.equals("unknown-field")) {
-      throw ShardClient.nodeTooOld(failure, "has no initial delay and no rebalance delay");
     } else if (!code.equals("worker-exists")
         && !Failures.isTemporary(failure)
         && !LeaseClient.hasEnded(failure)) {

@@ -30,7 +30,7 @@ record StatusResponse(Json json) implements ClusterStatus {
 
   @Override
   public int level() {
-    return (int) json.number("level", 1);
+    return (int) json.number("level");
   }
 
   @Override

@@ -174,8 +174,7 @@ final class Waiter {
 
   private Acquired accept(Json response, Position present) throws InterruptedException {
     GrantId id = request.granted(response);
-    boolean guardWithLease =
-        id.kind() == Kind.SEMAPHORE || (request.isShared() && grants.guardsAcceptLease(id.lease()));
+    boolean guardWithLease = id.kind() == Kind.SEMAPHORE || request.isShared();
     try {
       LeaseTimer timer = grants.leases.startRenewing(id.lease(), id, present.timer.expiry());
       forget(present);

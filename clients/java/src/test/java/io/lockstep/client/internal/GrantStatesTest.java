@@ -242,7 +242,6 @@ class GrantStatesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "",
         ",'lost':[{'kind':'lock','name':'a','token':7}],'grants_held':1",
         ",'lost':[],'lost_incomplete':true,'grants_held':1",
         ",'lost':[],'grants_held':0",

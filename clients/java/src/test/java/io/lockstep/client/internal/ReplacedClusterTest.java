@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that has seen a cluster from a restore or a recovery never uses its predecessor. */
 class ReplacedClusterTest {
@@ -23,7 +21,6 @@ class ReplacedClusterTest {
   private static final String OTHER = "d".repeat(32);
   private static final String PUT = "PUT /v1/kv/a";
   private static final Reply MISMATCH = Reply.problem(410, "cluster-mismatch", "not_applied");
-  private static final Reply UNKNOWN = Reply.problem(400, "unknown-parameter", "not_applied");
 
   private final ScriptedNode first = new ScriptedNode();
   private final ScriptedNode second = new ScriptedNode();
@@ -62,7 +59,7 @@ class ReplacedClusterTest {
   }
 
   @Test
-  void writesDemandNoClusterInEpochZeroOrWithHiddenHeaders() {
+  void writesDemandNoClusterInEpochZeroOrBeforeTheFirstResponse() {
     put();
     assertEquals(List.of(PUT), first.lines());
     serve(first, OLD, 0);
@@ -80,31 +77,19 @@ class ReplacedClusterTest {
     assertEquals(second.endpoint(), get());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void writeToThePredecessorIsNotAppliedAndTheErrorNamesTheRestart(boolean oldRelease) {
+  @Test
+  void writeToThePredecessorIsNotAppliedAndTheErrorNamesTheRestart() {
     see(OLD, 0);
     see(OTHER, 1);
     for (ScriptedNode node : List.of(first, second)) {
       serve(node, OLD, 0);
-      node.script = seen -> oldRelease ? UNKNOWN : MISMATCH;
+      node.script = seen -> MISMATCH;
     }
     Request renewal = Request.post("/v1/leases/1:renew").retry(Retry.NEVER);
     LockstepException error = assertThrows(LockstepException.class, () -> api.call(renewal));
     assertEquals(Outcome.NOT_APPLIED, error.outcome());
     assertTrue(error.toString().contains("restart this program"), error.toString());
     assertEquals(List.of("POST /v1/leases/1:renew?cluster=" + OTHER), first.lines());
-  }
-
-  @Test
-  void oldReleaseOfTheCurrentClusterGetsTheWriteAgainOnTheSameConnection() {
-    see(NEW, 1);
-    first.seen.clear();
-    first.script = seen -> seen.line().equals(PUT) ? Reply.ok("{}") : UNKNOWN;
-    put();
-    assertEquals(List.of(PUT + "?cluster=" + NEW, PUT), first.lines());
-    assertEquals(first.seen.get(0).clientPort(), first.seen.get(1).clientPort());
-    assertEquals(first.seen.get(0).key(), first.seen.get(1).key());
   }
 
   @Test

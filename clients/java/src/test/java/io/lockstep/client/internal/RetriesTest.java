@@ -247,11 +247,13 @@ class RetriesTest {
         "200|<html>",
         "200|{'status':'ok'}",
         "200|[1]",
+        "200|{'revision':7}",
         "302|moved",
         "401|{'message':'Unauthorized'}",
         "404|404 page not found",
         "403|{'code':'forbidden'}",
-        "404|{'code':'route-not-found'}",
+        "404|{'code':'key-not-found'}",
+        "423|{'code':'lock-held'}",
         "409|{'code':'Conflict'}",
         "413|too large",
         "409|{\"code\":\"lease-not-found\"}",
@@ -265,15 +267,6 @@ class RetriesTest {
     assertEquals(second.endpoint(), api.call(write()).endpoint());
     assertEquals(1, first.seen.size());
     assertEquals(first.seen.get(0).key(), second.seen.get(0).key());
-  }
-
-  @ParameterizedTest
-  @CsvSource({"404, key-not-found", "409, not-holder", "412, key-exists", "423, lock-held"})
-  void codeOfLockstepCountsWithoutAnOutcome(int status, String code) {
-    first.script = _ -> Reply.foreign(status, "{'code':'" + code + "'}");
-
-    assertEquals(code, failure(write()).code());
-    assertEquals(List.of(), second.lines());
   }
 
   @Test
@@ -317,10 +310,30 @@ class RetriesTest {
   }
 
   @Test
-  void nodeBehindAProxyThatHidesItsHeadersStillCounts() {
-    first.script = _ -> Reply.foreign(200, "{'revision':7}");
-    assertEquals(first.endpoint(), api.call(write()).endpoint());
+  void successWithoutTheHeadersOfANodeFailsAndTheErrorNamesThem() {
+    first.script = _ -> after(40, Reply.foreign(200, "{'revision':7}"));
+    second.script = first.script;
 
+    LockstepException failure = failure(write());
+
+    assertEquals("bad-response", failure.code());
+    assertEquals(Outcome.UNKNOWN, failure.outcome());
+    assertTrue(failure.getMessage().contains("passes the headers Lockstep-*"), failure::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"304, false, NOT_APPLIED", "307, false, NOT_APPLIED", "307, true, UNKNOWN"})
+  void onlyTheRedirectionOfANodeIsNotApplied(int status, boolean foreign, Outcome outcome) {
+    first.script = _ -> new Reply(status, "", true, foreign);
+
+    LockstepException failure = failure(Request.get("/v1/kv/a").retry(Retry.NEVER));
+
+    assertEquals(outcome, failure.outcome());
+    assertEquals(status, failure.response().orElseThrow().status());
+  }
+
+  @Test
+  void refusalWithAnOutcomeCountsWithoutTheHeadersOfANode() {
     first.script = _ -> Reply.foreign(412, "{'code':'key-exists','outcome':'not_applied'}");
     assertEquals(Outcome.NOT_APPLIED, failure(write()).outcome());
   }

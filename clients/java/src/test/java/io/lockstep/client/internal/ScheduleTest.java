@@ -1,7 +1,6 @@
 package io.lockstep.client.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +9,6 @@ import io.lockstep.client.Claim;
 import io.lockstep.client.Grant;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockBuilder;
-import io.lockstep.client.LockstepException;
 import io.lockstep.client.Once;
 import io.lockstep.client.Schedule;
 import io.lockstep.client.internal.ScriptedNode.Reply;
@@ -27,8 +25,6 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class ScheduleTest {
@@ -160,27 +156,6 @@ class ScheduleTest {
 
     assertEquals(List.of("0 3 * * *", "0 3 * * *", "0 3 * * *"), sent(":acquire", "cron"));
     assertEquals(List.of("", "", ""), sent(":acquire", "due"));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"unknown-field, zone, true", "bad-field, period, true", "bad-field, cron, false"})
-  void onlyTheRefusalOfAnOlderNodeSaysToUpgrade(String code, String field, boolean tooOld) {
-    node.script = _ -> problem(400, code, "field", field);
-    LockBuilder lock = client.lock("a").job(NIGHTLY);
-
-    for (Callable<?> call :
-        List.<Callable<?>>of(
-            () -> client.once("a", NIGHTLY).claim(),
-            () -> client.once("a", NIGHTLY).run(WAIT, _ -> {}),
-            () -> lock.acquire(WAIT),
-            () -> lock.tryAcquireFor(WAIT),
-            () -> lock.asLock().tryLock())) {
-      LockstepException e = assertThrows(LockstepException.class, call::call);
-      assertEquals(code, e.code());
-      assertEquals(tooOld, e.getMessage().contains("Upgrade all nodes"), e.getMessage());
-    }
-    var named = assertThrows(LockstepException.class, () -> client.once("a", "").claim());
-    assertFalse(named.getMessage().contains("Upgrade"), named.getMessage());
   }
 
   @Test

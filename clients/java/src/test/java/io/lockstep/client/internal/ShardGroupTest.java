@@ -23,10 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Draining and the health of groups, also during an outage and with older nodes. */
+/** Draining and the health of groups, also during an outage. */
 @Timeout(120)
 class ShardGroupTest {
   private static final Duration LONG = Duration.ofDays(1);
@@ -105,18 +103,7 @@ class ShardGroupTest {
   }
 
   @Test
-  void olderNodeGivesAdviceToUpgrade() {
-    script(Reply.problem(404, "unknown-verb", "not_applied"));
-    String drain = assertThrows(LockstepException.class, () -> group.drain("a")).getMessage();
-    assertTrue(drain.contains("cannot drain workers. Upgrade"), drain);
-
-    script(Reply.problem(400, "unknown-field", "not_applied"));
-    String join = refusedJoin(group.initialDelay(Duration.ofSeconds(1))).getMessage();
-    assertTrue(join.contains("no initial delay"), join);
-  }
-
-  @Test
-  void joinHasOnlyTheDelaysThatAreSet() {
+  void joinHasTheDelaysThatWereSetLast() {
     script(Reply.problem(403, "forbidden", "not_applied"));
     ShardGroup delayed =
         group.initialDelay(Duration.ofSeconds(3)).rebalanceDelay(Duration.ofSeconds(4));
@@ -127,7 +114,9 @@ class ShardGroupTest {
     Json join = Json.parse(node.seen.getFirst().body());
     assertEquals("3000ms", join.text("initial_delay"));
     assertEquals("4000ms", join.text("rebalance_delay"));
-    assertFalse(node.seen.getLast().body().contains("delay"));
+    Json reset = Json.parse(node.seen.getLast().body());
+    assertEquals("0ms", reset.text("initial_delay"));
+    assertEquals("0ms", reset.text("rebalance_delay"));
   }
 
   @Test
@@ -157,17 +146,16 @@ class ShardGroupTest {
         health.failures());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"unknown-parameter", "level-too-low"})
-  void clientSelectsTheGroupsWithProblemsIfTheNodeCannot(String code) {
-    String items =
-        "{" + GROUP.formatted("fine", 1, 0) + "},{" + GROUP.formatted("idle", 0, 4) + "}";
-    script(Reply.problem(400, code, "not_applied"), Reply.ok("{'items':[" + items + "]}"));
+  @Test
+  void nodeSelectsTheGroupsWithProblems() {
+    String counts = ",'failing':1,'given_back':0,'long_reserved':0,'draining':0";
+    script(Reply.ok("{'items':[{" + GROUP.formatted("g", 1, 0) + counts + "}]}"));
 
     List<ShardGroupHealth.Summary> groups = client.admin().shardGroupsWithProblems("").toList();
 
-    assertEquals(List.of("idle"), groups.stream().map(g -> g.group().name().text()).toList());
-    assertFalse(groups.getFirst().group().balanced(), "a group without workers");
+    assertEquals(List.of(1), groups.stream().map(ShardGroupHealth.Summary::failing).toList());
+    assertTrue(
+        node.lines().getFirst().startsWith("GET /v1/shards?problems"), node.lines()::toString);
   }
 
   private static LockstepException refusedJoin(ShardGroup worker) {

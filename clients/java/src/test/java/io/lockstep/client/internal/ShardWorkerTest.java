@@ -218,18 +218,11 @@ class ShardWorkerTest {
     assertFalse(end.isDone());
   }
 
-  @Test
-  void nodeWithoutShardsGivesAdviceToUpgrade() throws Exception {
-    node.script = request -> Reply.problem(404, "no-such-route", "not_applied");
-
-    assertTrue(start(this::idle).get().getMessage().contains("Upgrade"));
-  }
-
   /** In a plan, f is a failure, r a return, and s a failure after 30 s. */
   @ParameterizedTest
   @CsvSource({"ffff, run 3;run 4", "ffrfff, run 6", "ffsff, run 5"})
   void thirdFailureInARowGivesTheShardBack(String plan, String reasons) throws Exception {
-    giveBack = _ -> Reply.problem(404, "unknown-verb", "not_applied");
+    giveBack = _ -> Reply.problem(403, "forbidden", "not_applied");
     AtomicInteger runs = new AtomicInteger();
     CompletableFuture<LockstepException> end =
         start(

@@ -153,16 +153,6 @@ class WatchResumptionTest {
   }
 
   @Test
-  void olderMemberGetsNoClusterParameter() throws Exception {
-    stream("");
-    replies.add(Reply.problem(400, "unknown-parameter", "not_applied"));
-    stream(change(6));
-
-    assertEquals(changes(6), client.watch("k").open().take());
-    assertEquals(WATCH + "&from=6", node.lines().get(2));
-  }
-
-  @Test
   void watchOutlastsAnOutageLongerThanTheTimeout() throws Exception {
     stream("");
     replies.add(Reply.problem(503, "no-leader", "not_applied"));

@@ -207,6 +207,15 @@ class CheckIT {
             filter.apply(
                 request, http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join());
         if (response != null) {
+          response
+              .headers()
+              .map()
+              .forEach(
+                  (name, values) -> {
+                    if (name.matches("(?i)lockstep-.*")) {
+                      exchange.getResponseHeaders().put(name, values);
+                    }
+                  });
           exchange.sendResponseHeaders(response.statusCode(), response.body().length);
           exchange.getResponseBody().write(response.body());
         }

@@ -31,7 +31,9 @@ class ProxyResponsesIT {
           () -> {
             CliRun run = CliRun.ofProcess(endpoint, arguments);
             assertEquals("", run.out());
-            return run.failed(69).contains("status 423, but not from Lockstep");
+            String error = run.failed(69);
+            return error.contains("status 423, but not from Lockstep")
+                && error.contains("passes the headers Lockstep-*");
           });
     } finally {
       proxy.stop(0);

@@ -10,7 +10,6 @@ import io.lockstep.client.Outcome;
 import io.lockstep.client.Quotas;
 import io.lockstep.junit.LockstepExtension;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -32,10 +31,8 @@ class QuotasIT {
     assertEquals(oneKey, usage.quota());
     assertEquals(1, usage.used().get(Quotas.Limit.KEYS));
     assertTrue(ls.quotas().list().prefixes().contains(usage));
-    assertEquals(Set.of(Quotas.Limit.KEYS, Quotas.Limit.BYTES), usage.used().keySet());
+    assertTrue(usage.used().containsKey(Quotas.Limit.HISTORY_BYTES), "a limit that is not set");
     assertEquals(0, usage.used().get(Quotas.Limit.HISTORY_BYTES));
-    ls.quotas().setForPrefix("quota/team/", Map.of(Quotas.Limit.HISTORY_BYTES, 1L << 20));
-    assertEquals(3, ls.quotas().usage("quota/").prefixes().getFirst().used().size());
 
     ls.quotas().removeForPrefix("quota/team/");
     ls.quotas().removeForUser("nobody");

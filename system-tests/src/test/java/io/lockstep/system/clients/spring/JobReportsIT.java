@@ -204,7 +204,7 @@ class JobReportsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"400, unknown-field", "409, level-too-low", "422, not-allowed"})
+  @CsvSource({"400, bad-field", "422, not-allowed"})
   void jobRunsWithoutARefusedScheduleAndStatesItAgainMuchLater(int status, String code)
       throws IOException {
     AtomicInteger refusals = new AtomicInteger();
@@ -219,7 +219,7 @@ class JobReportsIT {
                 jobs.report();
                 assertEquals(2, jobs.reports());
                 assertEquals(1, refusals.get());
-                if (status == 409) {
+                if (status == 422) {
                   for (int i = 0; i < 100; i++) {
                     jobs.report();
                   }
@@ -237,10 +237,10 @@ class JobReportsIT {
         exchange -> {
           try (exchange) {
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            exchange.getResponseHeaders().set("Lockstep-Node", "n1");
             if (body.contains("\"cron\"")) {
               refusals.incrementAndGet();
               exchange.getResponseHeaders().set("Content-Type", "application/problem+json");
-              exchange.getResponseHeaders().set("Lockstep-Node", "n1");
               exchange.sendResponseHeaders(status, 0);
               exchange.getResponseBody().write("{\"code\":\"%s\"}".formatted(code).getBytes(UTF_8));
               return;

@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.client.ApiRequest;
-import io.lockstep.client.FixedLock;
 import io.lockstep.client.Grant;
-import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.WorkResult;
@@ -18,8 +16,6 @@ import io.lockstep.junit.LockstepFaults;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.shedlock.JobLocks;
 import io.lockstep.shedlock.LockstepLockProvider;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -187,33 +183,6 @@ class LockProviderIT {
 
       assertTrue(message.contains(endpoint), message);
     }
-  }
-
-  @Test
-  void resultIsReportedThroughAWrapperThatForwardsOnlyTheReleasedMethods() {
-    LockProvider wrapped = new LockstepLockProvider((Lockstep) wrap(Lockstep.class, client));
-    SimpleLock lock = wrapped.lock(job("wrapped", HOUR, Duration.ZERO)).orElseThrow();
-    JobLocks.resultReporter().accept(WorkResult.failure("Broken"));
-
-    lock.unlock();
-
-    var listed = client.http().call(ApiRequest.get("/v1/jobs/wrapped")).json();
-    assertEquals("Broken", listed.get("run").text("result_detail", ""));
-  }
-
-  private static Object wrap(Class<?> type, Object target) {
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          if (method.getName().equals("trySetResult")) {
-            return InvocationHandler.invokeDefault(proxy, method, arguments);
-          }
-          Object result = method.invoke(target, arguments);
-          if (result instanceof Optional<?> some && some.orElse(null) instanceof FixedLock lock) {
-            return Optional.of(wrap(FixedLock.class, lock));
-          }
-          return result instanceof LockBuilder ? wrap(LockBuilder.class, result) : result;
-        };
-    return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
   }
 
   @Test

@@ -233,6 +233,7 @@ class StarterIT {
         exchange -> {
           try (exchange) {
             String sent = exchange.getRequestHeaders().getFirst("Authorization");
+            exchange.getResponseHeaders().set("Lockstep-Node", "n1");
             exchange.sendResponseHeaders(("Bearer " + token).equals(sent) ? 200 : 401, 0);
             exchange.getResponseBody().write(status);
           }
