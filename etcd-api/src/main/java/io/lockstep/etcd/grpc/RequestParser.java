@@ -44,10 +44,13 @@ final class RequestParser {
   }
 
   private static int count(CodedInputStream in, Descriptor type, int depth) throws IOException {
+    if (depth > NESTING_MAX) {
+      throw new EtcdException(EtcdError.TOO_LARGE);
+    }
     int count = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       count += 1 + countInside(in, tag, type, depth);
-      if (count > FIELDS_MAX || depth > NESTING_MAX) {
+      if (count > FIELDS_MAX) {
         throw new EtcdException(EtcdError.TOO_LARGE);
       }
     }

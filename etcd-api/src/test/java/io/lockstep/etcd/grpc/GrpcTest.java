@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.lockstep.etcd.proto.HealthCheckRequest;
 import io.lockstep.etcd.proto.HealthCheckResponse;
 import io.lockstep.etcd.proto.HealthCheckResponse.ServingStatus;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The protocol of gRPC: framing, limits, metadata and statuses. */
 class GrpcTest {
@@ -191,6 +193,24 @@ class GrpcTest {
     open.send(LeaseKeepAliveRequest.newBuilder().setID(grant()).build());
     assertEquals(600, open.next(LeaseKeepAliveResponse.getDefaultInstance()).getTTL());
     open.cancel();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2_000, 10_000})
+  void transactionNestedDeeperThanAStackIsRefused(int depth) {
+    // Each level is bytes in an unknown field, because the test's own stack is no deeper.
+    TxnRequest deep = TxnRequest.getDefaultInstance();
+    for (int level = 0; level < depth; level++) {
+      UnknownFieldSet op = field(RequestOp.REQUEST_TXN_FIELD_NUMBER, deep.toByteString());
+      UnknownFieldSet success = field(TxnRequest.SUCCESS_FIELD_NUMBER, op.toByteString());
+      deep = TxnRequest.newBuilder().setUnknownFields(success).build();
+    }
+    assertRefused(3, "request is too large", grpc.call(TXN, deep));
+  }
+
+  private static UnknownFieldSet field(int number, ByteString value) {
+    var field = UnknownFieldSet.Field.newBuilder().addLengthDelimited(value).build();
+    return UnknownFieldSet.newBuilder().addField(number, field).build();
   }
 
   @Test
