@@ -4,11 +4,14 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.InternetProtocolFamily;
+import io.netty.util.NetUtil;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.datagram.DatagramSocketOptions;
@@ -19,10 +22,17 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a port its {@link PortAcceptor} before it listens, for which Vert.x has no other hook.
- * Everything else comes from another transport.
+ * Gives a port its {@link PortAcceptor} and socket options before it listens, for which Vert.x has
+ * no other hook. Everything else comes from another transport.
  */
 public class AcceptTransport implements Transport, io.vertx.core.transport.Transport {
+  /**
+   * A client's socket takes no further segment while the kernel has this much to send. A container
+   * is charged for that memory, and a client that stops reading would tie up megabytes. Data in
+   * flight does not count, so a long link stays full.
+   */
+  private static final long KERNEL_UNSENT_BYTES = 16 << 10;
+
   private final String name;
   private final Transport transport;
 
@@ -123,7 +133,12 @@ public class AcceptTransport implements Transport, io.vertx.core.transport.Trans
     transport.configure(options, domainSocket, bootstrap);
     Context listener = Vertx.currentContext();
     if (listener != null && listener.get(AcceptGate.class) instanceof AcceptGate gate) {
-      bootstrap.handler(new PortAcceptor(gate));
+      Object backlog = bootstrap.config().options().get(ChannelOption.SO_BACKLOG);
+      bootstrap.handler(
+          new PortAcceptor(gate, backlog instanceof Integer own ? own : NetUtil.SOMAXCONN));
+      if (!domainSocket && name.equals("epoll")) {
+        bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, KERNEL_UNSENT_BYTES);
+      }
     }
   }
 }

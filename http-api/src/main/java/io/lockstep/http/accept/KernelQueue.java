@@ -4,12 +4,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollTcpInfo;
+import io.netty.util.NetUtil;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Detects a crowd in the kernel's accept queue: a connection was behind one if it has been silent
- * for longer than the port took for its last {@link #CROWD} accepts. Only the native transport
- * reports that time. Owned by the accepting thread.
+ * for longer than the port took for as many accepts as a crowd has clients. Only the native
+ * transport reports that time. Owned by the accepting thread.
  */
 final class KernelQueue {
   /** The queue length that counts as a crowd. Fewer clients cannot reach it, even if they poll. */
@@ -27,16 +28,25 @@ final class KernelQueue {
     ABANDONED
   }
 
-  private final long[] acceptedNanos = new long[CROWD];
+  private final long[] acceptedNanos;
   private long accepted;
+
+  /**
+   * Linux cuts {@code backlog} to {@code net.core.somaxconn}. If the queue then has no room for
+   * {@link #CROWD} clients, most of the queue counts as a crowd.
+   */
+  KernelQueue(int backlog) {
+    int capacity = Math.min(backlog, NetUtil.SOMAXCONN);
+    acceptedNanos = new long[Math.clamp(capacity * 3L / 4, 1, CROWD)];
+  }
 
   /** Call for each connection that the port accepts. */
   Wait classify(Channel socket) {
     long now = System.nanoTime();
-    int slot = (int) (accepted % CROWD);
+    int slot = (int) (accepted % acceptedNanos.length);
     long lastAcceptsMillis = TimeUnit.NANOSECONDS.toMillis(now - acceptedNanos[slot]);
     acceptedNanos[slot] = now;
-    if (accepted++ < CROWD || !(socket instanceof EpollSocketChannel tcp)) {
+    if (accepted++ < acceptedNanos.length || !(socket instanceof EpollSocketChannel tcp)) {
       return Wait.USUAL;
     }
     EpollTcpInfo info;

@@ -34,7 +34,7 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(PortAcceptor.class);
 
   private final AcceptGate gate;
-  private final KernelQueue queue = new KernelQueue();
+  private final KernelQueue queue;
 
   /** The new sockets. A setup ends when the event loop has done the work queued before it. */
   private final Set<Channel> inSetup = ConcurrentHashMap.newKeySet();
@@ -47,7 +47,8 @@ final class PortAcceptor extends ChannelInboundHandlerAdapter {
   private long retryNanos;
   private long nextLogNanos;
 
-  PortAcceptor(AcceptGate gate) {
+  PortAcceptor(AcceptGate gate, int backlog) {
+    this.queue = new KernelQueue(backlog);
     this.gate = gate;
     long now = gate.nanoTime();
     this.retryNanos = now;

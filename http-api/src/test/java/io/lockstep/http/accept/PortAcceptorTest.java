@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.raft.vertx.VertxInternals;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.Epoll;
 import io.vertx.core.Context;
@@ -16,10 +17,12 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -179,8 +182,48 @@ class PortAcceptorTest {
     assertFalse(port.remotePorts.contains(impatient.getLocalPort()));
   }
 
+  @Test
+  void fullQueueIsACrowdAlsoIfItHasRoomForFewClients() throws Exception {
+    assumeNativeTransport();
+    int backlog = 128;
+    starting.set(true);
+    Port port = new Port(gate(1_000), true, backlog);
+    port.admitsAll = true;
+    port.connect(WINDOW);
+    port.assertPausesAt(WINDOW);
+    port.connect(backlog);
+    awaitAge(100);
+
+    port.stopBeingBusy();
+
+    Waiting.until("the crowd is noticed", port.gate::holdsBackClients);
+  }
+
+  @Test
+  void clientThatStopsReadingTiesUpLittleOfTheKernelAndGetsAllDataLater() throws Exception {
+    assumeNativeTransport();
+    Port port = new Port(gate(1_000), false);
+    Socket client = new Socket();
+    clients.add(client);
+    client.setReceiveBufferSize(16 << 10);
+    client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port.number));
+    port.awaitAccepted(1);
+    Channel socket = port.accepted.getFirst();
+    int length = 16 << 20;
+
+    Callable<Long> write =
+        () -> {
+          var _ = socket.writeAndFlush(Unpooled.wrappedBuffer(new byte[length]));
+          return socket.unsafe().outboundBuffer().currentProgress();
+        };
+    long inKernel = socket.eventLoop().submit(write).get();
+
+    assertTrue(inKernel <= 128 << 10, inKernel + " bytes");
+    assertEquals(length, client.getInputStream().readNBytes(length).length);
+  }
+
   private static void assumeNativeTransport() {
-    assumeTrue(Epoll.isAvailable(), "only the native transport knows the age of a connection");
+    assumeTrue(Epoll.isAvailable(), "only the native transport has the options of Linux");
   }
 
   /** The kernel measures the age of a connection, and no test can move its clock. */
@@ -206,6 +249,10 @@ class PortAcceptorTest {
 
     /** A busy loop ends a round only in {@link #finishRound}. */
     Port(AcceptGate gate, boolean isBusy) {
+      this(gate, isBusy, 1_024);
+    }
+
+    Port(AcceptGate gate, boolean isBusy, int backlog) {
       this.gate = gate;
       this.isBusy = isBusy;
       gate.applyToPortsOf(loop);
@@ -213,7 +260,7 @@ class PortAcceptorTest {
       loop.runOnContext(
           _ ->
               vertx
-                  .createNetServer(new NetServerOptions().setAcceptBacklog(1_024))
+                  .createNetServer(new NetServerOptions().setAcceptBacklog(backlog))
                   .connectHandler(
                       socket -> {
                         Channel channel = VertxInternals.channel(socket);
