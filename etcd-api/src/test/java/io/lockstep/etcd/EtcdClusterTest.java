@@ -74,7 +74,7 @@ class EtcdClusterTest {
     HttpOptions options = HttpOptions.listen("127.0.0.1", 0);
     try (HttpTestNode node =
         new HttpTestNode(members.get(0), members, new TestNetwork(), options)) {
-      RawHttpClient http = node.start().client();
+      RawHttpClient http = node.startCutOff().client();
       Response linearizable = http.get("/health");
       assertEquals(503, linearizable.status());
       assertEquals(

@@ -346,7 +346,7 @@ final class RouteTable {
     var settings = new ClusterSettingsResource(coordinator, directory);
     var upgrade = new UpgradeResource(coordinator, mutations, reads);
     var members = new MembersResource(coordinator, directory);
-    var limits = new LimitsResource(coordinator, mutations, reads);
+    var limits = new LimitsResource(mutations, reads);
     add("GET /v1/cluster", STATUS, status::show);
     add("POST /v1/cluster:transfer-leadership", CLUSTER, transfer::serve);
     add("POST /v1/cluster:configure", CLUSTER, settings::serve);

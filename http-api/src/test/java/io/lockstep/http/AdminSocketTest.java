@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.TestCertificates;
+import io.lockstep.http.fixture.TestNetwork;
+import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.TlsSource;
+import io.lockstep.service.LevelSupport;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -55,6 +59,20 @@ class AdminSocketTest {
     assertEquals("HTTP/1.1 201 Created", statusLine("PUT /v1/kv/a", "1"));
     assertEquals("HTTP/1.1 200 OK", statusLine("GET /v1/kv/a", ""));
     assertEquals(401, node.clientWithoutCertificate().get("/v1/kv/a").status());
+  }
+
+  @Test
+  void dataThatAwaitsItsMigrationGetsNeitherANewerCommandNorARaise() throws Exception {
+    NodeId self = new NodeId("n1");
+    LevelSupport holding = new LevelSupport(0, /* holdsLevel= */ true);
+    try (HttpTestNode old =
+        HttpTestNode.withOldData(self, List.of(self), new TestNetwork(), () -> holding).start()) {
+      finish(old.http.openAdminSocket(socket));
+      Waiting.until("the node leads", () -> statusLine("GET /v1/kv/a", "").contains("404"));
+      String zone = "{\"leader_zone\":\"a\"}";
+      assertEquals("HTTP/1.1 409 Conflict", statusLine("POST /v1/cluster:configure", zone));
+      assertEquals("HTTP/1.1 503 Service Unavailable", statusLine("POST /v1/cluster:upgrade", ""));
+    }
   }
 
   @Test

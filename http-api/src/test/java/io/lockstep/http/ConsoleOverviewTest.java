@@ -14,6 +14,7 @@ import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.service.ClientPorts;
 import io.lockstep.service.HostInfo;
+import io.lockstep.service.LevelSupport;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
@@ -101,7 +102,15 @@ class ConsoleOverviewTest extends ConsoleTestBase {
     TlsIdentity tls = TestCertificates.load(brief.node("n1", "localhost"));
     HostInfo host =
         new HostInfo(
-            "1.2.3", "", () -> 5 << 20, () -> tls, "eu-1", ClientPorts.NONE, null, () -> 0);
+            "1.2.3",
+            "",
+            () -> 5 << 20,
+            () -> tls,
+            "eu-1",
+            ClientPorts.NONE,
+            null,
+            () -> 0,
+            () -> LevelSupport.FRESH);
     try (HttpTestNode own = HttpTestNode.lone(OPTIONS, Vertx.vertx(), host)) {
       use(own);
       post("/v1/cluster:configure", "{'leader_zone':'eu-1'}");
@@ -225,7 +234,7 @@ class ConsoleOverviewTest extends ConsoleTestBase {
   void nodeThatNeverHadALeaderSaysThatTheAgeIsUnknown() {
     List<NodeId> ids = trio.nodes.stream().map(member -> member.id).toList();
     try (HttpTestNode alone = new HttpTestNode(ids.getFirst(), ids, new TestNetwork(), OPTIONS)) {
-      page.open(alone.start(), "");
+      page.open(alone.startCutOff(), "");
       page.awaitText("#health", "writes are refused, and this data is of unknown age");
       assertShowsWithoutErrors(VIEWS);
     }

@@ -27,6 +27,7 @@ import io.lockstep.service.Coordinator;
 import io.lockstep.service.CoordinatorOptions;
 import io.lockstep.service.CoordinatorParts;
 import io.lockstep.service.HostInfo;
+import io.lockstep.service.LevelSupport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -74,7 +75,8 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
             zone,
             ClientPorts.NONE,
             null,
-            () -> node.hasSmallHeap() ? 16 << 20 : 64 << 20);
+            () -> node.hasSmallHeap() ? 16 << 20 : 64 << 20,
+            () -> LevelSupport.FRESH);
     long seed = settings.seed();
     this.bug = bug;
     rules = SystemBug.rules(bug);

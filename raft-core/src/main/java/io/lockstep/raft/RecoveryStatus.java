@@ -14,6 +14,10 @@ public enum RecoveryStatus {
       "this node cannot tell whether its users and permissions are outdated until a leader has"
           + " confirmed its state, because its data directory is new, was last used by an earlier"
           + " version, or has no valid file 'commit'"),
+  /** The service reports this in place of {@link #DONE} while the state's rules are too old. */
+  MIGRATING(
+      "the leader has not yet raised the cluster's data to a level at which this node serves"
+          + " clients; 'lockstep status' names each member that prevents it"),
   DONE("this node's users and permissions are no older than before its start");
 
   private final String reason;

@@ -4,6 +4,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestPriority;
@@ -60,6 +61,9 @@ public final class Coordinator {
   private final MemberReports memberReports;
   private final MemoryPressure pressure;
   private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+  /** Whether the state has reached a level at which this node serves clients. */
+  private volatile boolean isMigrated;
 
   public Coordinator(CoordinatorParts parts, CoordinatorOptions options) {
     this.parts = parts;
@@ -274,6 +278,11 @@ public final class Coordinator {
     return memberReports;
   }
 
+  /** The levels that the members support. */
+  public MemberLevels levels() {
+    return housekeeping.levels();
+  }
+
   /** The result of this node's last search for deadlocks. */
   public DeadlockSearch.Found deadlocks() {
     return deadlocks.found();
@@ -311,7 +320,14 @@ public final class Coordinator {
 
   /** Whether this node may serve data after its start. */
   public RecoveryStatus recovery() {
-    return parts.raft().recovery();
+    RecoveryStatus status = parts.raft().recovery();
+    if (status.isDone() && !isMigrated) {
+      if (view().level() < Level.OLDEST_SERVED) {
+        return RecoveryStatus.MIGRATING;
+      }
+      isMigrated = true;
+    }
+    return status;
   }
 
   /**

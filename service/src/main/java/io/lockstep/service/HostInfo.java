@@ -25,8 +25,18 @@ public record HostInfo(
     String zone,
     ClientPorts ports,
     @Nullable FileShortage files,
-    LongSupplier heapBytes) {
+    LongSupplier heapBytes,
+    Supplier<LevelSupport> levelSupport) {
   /** An instance with no version, unknown disk space, no TLS and no zone. */
   public static final HostInfo NONE =
-      new HostInfo("", "", () -> -1, () -> null, "", ClientPorts.NONE, null, () -> 0);
+      new HostInfo(
+          "",
+          "",
+          () -> -1,
+          () -> null,
+          "",
+          ClientPorts.NONE,
+          null,
+          () -> 0,
+          () -> LevelSupport.FRESH);
 }

@@ -15,20 +15,20 @@ import org.jspecify.annotations.Nullable;
  * The periodic work of a node, on the service loop.
  *
  * <p>Every node sends its {@link MemberReport} and announces its addresses and public key. A leader
- * also sets the level and quota of a new cluster, compacts the history, removes the waiters of
- * ended processes, detects when its commits stall, and transfers the leadership to a healthy voter
- * or to the preferred zone.
+ * also sets up a new cluster, raises the level of an older one, compacts the history, removes the
+ * waiters of ended processes, detects when its commits stall, and transfers the leadership to a
+ * healthy voter or to the preferred zone.
  */
 final class Housekeeping {
   /**
-   * The interval between runs until a new cluster has its quota. It is short because the cluster
-   * already serves clients while it has no quota.
+   * The interval between runs until a new cluster has its quota. It is short because clients wait
+   * for the setup.
    */
   private static final long SETUP_MILLIS = 20;
 
   /**
    * How long the leader of a new cluster waits for all members to report that they support the
-   * newest level. If some have not reported by then, the cluster stays at the first level.
+   * newest level. If some have not reported by then, the cluster starts at the level before it.
    */
   private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -51,6 +51,8 @@ final class Housekeeping {
   private final MemberAnnouncer announcer;
   private final DisconnectReports disconnectReports;
   private final MemberReports memberReports;
+  private final MemberLevels levels;
+  private final LevelUpgrade upgrade;
   private final MemoryPressure pressure;
   private final LeaderHealth health;
   private final CompactionSchedule compactions;
@@ -84,6 +86,8 @@ final class Housekeeping {
     this.principal = principal;
     this.disconnectReports = disconnectReports;
     this.memberReports = memberReports;
+    this.levels = new MemberLevels(parts, memberReports);
+    this.upgrade = new LevelUpgrade(levels);
     this.pressure = pressure;
     this.health = new LeaderHealth(parts, memberReports);
     this.announcer = new MemberAnnouncer(parts, router, membership, principal);
@@ -99,6 +103,10 @@ final class Housekeeping {
   void scheduleNextRun() {
     long millis = isNew(parts.views().get()) ? SETUP_MILLIS : options.housekeepingMillis();
     parts.service().executeAfter(TimeUnit.MILLISECONDS.toNanos(millis), this::run);
+  }
+
+  MemberLevels levels() {
+    return levels;
   }
 
   /** See {@link LeaderContact#isLost}. */
@@ -119,7 +127,7 @@ final class Housekeeping {
       long waitedNanos = now - leaderKnownSinceNanos;
       awaitsSetup =
           waitedNanos < READINESS_NANOS
-              && !memberReports.hasEarlierProgram()
+              && !levels.hasMemberBelow(Level.NEWEST)
               && (TimeUnit.NANOSECONDS.toMillis(waitedNanos) < SILENCE_MILLIS
                   || status.membership().members().stream().allMatch(this::isInContact));
     }
@@ -151,6 +159,7 @@ final class Housekeeping {
     limitWaitForSetup(status, now);
     KvView view = parts.views().get();
     compactions.recordQuota(view);
+    upgrade.warnIfBlocked(view, status.leader() != null && !isSettingUp(), now);
     placeLeader(status, view, now);
     boolean upToDate =
         status.firstIndexOfTerm() > 0 && view.appliedIndex() >= status.firstIndexOfTerm();
@@ -178,7 +187,10 @@ final class Housekeeping {
   }
 
   private void submitDue(KvView view, long now) {
-    Command due = isNew(view) ? setupDue(view, now) : compactions.due(view, now);
+    Command due = isNew(view) ? setupDue(view, now) : upgrade.due(view);
+    if (due == null && !isNew(view)) {
+      due = compactions.due(view, now);
+    }
     if (due == null && isRevisionClockBehind(view)) {
       // This compaction removes nothing. Like every command, it carries the wall clock.
       due = new Command.Compact(view.compactedRevision());
@@ -211,18 +223,17 @@ final class Housekeeping {
 
   /**
    * The next command that sets up a new cluster: first the newest level, then the quota. Null while
-   * the leader waits for reports of the members. An existing cluster stays at its level until an
-   * operator raises it, so that the operator can still return to the earlier version of the
-   * program.
+   * the leader waits for reports of the members. If that takes long, the cluster serves its clients
+   * at the level before the newest meanwhile.
    */
   private @Nullable Command setupDue(KvView view, long now) {
-    if (view.level() < Level.NEWEST) {
-      if (memberReports.blocking(Level.NEWEST).isEmpty()) {
-        return new Command.RaiseLevel(Level.NEWEST);
-      }
-      if (now - leaderSinceNanos < REPORTS_NANOS) {
-        return null;
-      }
+    if (view.level() < Level.NEWEST && levels.blocking(Level.NEWEST).isEmpty()) {
+      return new Command.RaiseLevel(Level.NEWEST);
+    } else if (view.level() < Level.OLDEST_SERVED) {
+      boolean waits = awaitsSetup || levels.hasMemberBelow(Level.OLDEST_SERVED);
+      return waits ? null : new Command.RaiseLevel(Level.OLDEST_SERVED);
+    } else if (view.level() < Level.NEWEST && now - leaderSinceNanos < REPORTS_NANOS) {
+      return null;
     }
     return new Command.FirstQuota(parts.quotaBytes());
   }

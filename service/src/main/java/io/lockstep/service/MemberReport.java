@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * @param certificateExpiresSeconds when its certificate expires, in seconds since 1970; negative
  *     without TLS
  * @param authorities the names of the CAs that it trusts
- * @param certificate null without TLS, and if its version of Lockstep does not report this
- * @param zone empty if it has none, and if its version of Lockstep does not report this
- * @param commit the commit of its program; empty if it is unknown or not reported
+ * @param certificate null without TLS
+ * @param zone empty if it has none
+ * @param commit the commit of its program; empty if it is unknown
  * @param predecessorMembers the members of a replaced cluster that try to connect to it
- * @param clients null while it starts or stops, and if its version does not report this
- * @param files null if its limit on open files suffices, and if its version does not report this
- * @param heapBytes the maximum size of its heap; 0 if its version does not report this
+ * @param clients null while it starts or stops
+ * @param files null if its limit on open files suffices
+ * @param heapBytes the maximum size of its heap; 0 if unknown
  */
 public record MemberReport(
     int levelMax,
@@ -59,7 +59,8 @@ public record MemberReport(
     @Nullable ClientLoad clients,
     SnapshotStrain strain,
     @Nullable FileShortage files,
-    long heapBytes) {
+    long heapBytes,
+    LevelSupport levelSupport) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -151,7 +152,8 @@ public record MemberReport(
         clients,
         SnapshotStrain.of(parts),
         host.files(),
-        host.heapBytes().getAsLong());
+        host.heapBytes().getAsLong(),
+        host.levelSupport().get());
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -198,9 +200,11 @@ public record MemberReport(
     if (files != null) {
       files.write(out);
     }
-    return out.varint(heapBytes).toBytes();
+    levelSupport.write(out.varint(heapBytes));
+    return out.toBytes();
   }
 
+  /** Also reads the shorter report of a member that is too old, so that a warning can name it. */
   static MemberReport decode(Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
     return new MemberReport(
@@ -223,7 +227,8 @@ public record MemberReport(
         in.remaining() > 0 && in.bool() ? ClientLoad.read(in) : null,
         in.remaining() > 0 ? SnapshotStrain.ofCode(in.u8()) : SnapshotStrain.NONE,
         in.remaining() > 0 && in.bool() ? FileShortage.read(in) : null,
-        in.remaining() > 0 ? in.varint() : 0);
+        in.remaining() > 0 ? in.varint() : 0,
+        in.remaining() > 0 ? LevelSupport.read(in) : LevelSupport.FRESH);
   }
 
   private static List<PredecessorMember> predecessorMembers(ByteReader in) {

@@ -1,6 +1,5 @@
 package io.lockstep.service;
 
-import io.lockstep.kv.command.Level;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.RaftStatus;
@@ -17,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends this node's {@link MemberReport} to each other member every second, and keeps the latest
- * report of each member. Members that run the first release of Lockstep neither send nor read
- * reports. Thread-safe.
+ * report of each member. Thread-safe.
  */
 public final class MemberReports {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -75,9 +73,6 @@ public final class MemberReports {
       return report.stalenessMillis() < 0 ? -1 : report.stalenessMillis() + ageMillis;
     }
   }
-
-  /** A member that is not known to support a level, and the reason. */
-  public record Blocking(NodeId member, String reason) {}
 
   MemberReports(CoordinatorParts parts) {
     this.parts = parts;
@@ -154,8 +149,8 @@ public final class MemberReports {
   }
 
   /**
-   * Drops a report from before the current connection. The member may have restarted since, with a
-   * version of Lockstep that sends no reports.
+   * Drops a report from before the current connection. The member may have restarted since, with
+   * another version of Lockstep.
    */
   private void forgetEarlierConnection(NodeId member) {
     received.computeIfPresent(
@@ -229,49 +224,13 @@ public final class MemberReports {
         .toList();
   }
 
-  /** Whether a member has reported that it does not support the newest level. */
-  boolean hasEarlierProgram() {
-    return received.values().stream().anyMatch(last -> last.report().levelMax() < Level.NEWEST);
-  }
-
-  /** The newest level that all members support, according to their reports. */
-  public int levelOfAll() {
-    int level = Level.NEWEST;
-    while (level > Level.FIRST && !blocking(level).isEmpty()) {
-      level--;
-    }
-    return level;
-  }
-
-  /** The members that have not reported that they support {@code level}. */
-  public List<Blocking> blocking(int level) {
+  /** The report of a member if it is still valid; else null. */
+  @Nullable MemberReport current(NodeId member) {
     long now = parts.clock().nanoTime();
-    List<Blocking> blocking = new ArrayList<>();
-    for (NodeId member : parts.raft().status().membership().members()) {
-      String reason = member.equals(parts.self()) ? ownReason(level) : reasonOf(member, level, now);
-      if (reason != null) {
-        blocking.add(new Blocking(member, reason));
-      }
+    if (member.equals(parts.self())) {
+      return MemberReport.of(parts, parts.raft().status(), clients.get(), now);
     }
-    return blocking;
-  }
-
-  private static @Nullable String ownReason(int level) {
-    return level <= Level.NEWEST ? null : knowsUpTo(Level.NEWEST);
-  }
-
-  private @Nullable String reasonOf(NodeId member, int level, long nowNanos) {
     Received last = received.get(member);
-    if (last != null && last.isCurrent(nowNanos)) {
-      int known = last.report().levelMax();
-      return known >= level ? null : knowsUpTo(known);
-    }
-    return parts.transport().connected(member)
-        ? "its version of Lockstep does not report which levels it knows, or it has just started"
-        : "it is not connected";
-  }
-
-  private static String knowsUpTo(int level) {
-    return "its version of Lockstep knows levels up to " + level;
+    return last != null && last.isCurrent(now) ? last.report() : null;
   }
 }

@@ -154,7 +154,6 @@ final class ServiceCodec {
       case NOT_CONFIRMED -> 4;
       case NOT_REACHED -> 5;
       case DIVERGED -> 6;
-      // Earlier releases drop this message, so their client gets a timeout.
       case TOO_LARGE -> 7;
     };
   }

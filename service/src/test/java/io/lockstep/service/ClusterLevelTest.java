@@ -12,10 +12,11 @@ import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RecoveryStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The leader raises the level of a new cluster only. */
+/** The leader gives a new cluster its level and quota. */
 class ClusterLevelTest {
   private static final long QUOTA_BYTES = 64 << 20;
 
@@ -26,15 +27,11 @@ class ClusterLevelTest {
   void newClusterWaitsUntilAllMembersReportTheNewestLevel() {
     startNewCluster();
     report(OTHER, Level.NEWEST);
-    node.time.advance(1_000);
+    node.time.advance(500);
     assertTrue(node.proposed.isEmpty(), "n3 has not reported");
     report(THIRD, Level.FIRST);
     node.time.advance(1_000);
-    assertTrue(node.proposed.isEmpty(), "n3 runs an earlier program");
-    node.coordinator.onDisconnected(OTHER);
-    report(THIRD, Level.NEWEST);
-    node.time.advance(1_000);
-    assertTrue(node.proposed.isEmpty(), "n2 may have restarted with another program");
+    assertTrue(node.proposed.isEmpty(), "n3 is too old");
     report(OTHER, Level.NEWEST);
     report(THIRD, Level.NEWEST);
     node.time.advance(100);
@@ -42,27 +39,34 @@ class ClusterLevelTest {
   }
 
   @Test
-  void newClusterWithAnEarlierProgramStaysAtTheFirstLevel() {
+  void newClusterWithAnAbsentMemberServesAtOnceAndStaysAtThePreviousLevel() {
     startNewCluster();
-    report(OTHER, Level.NEWEST);
-    node.time.advance(31_000);
+    passWithReports(1_100, OTHER);
+    node.commit();
+    assertEquals(RecoveryStatus.DONE, node.coordinator.recovery());
+    node.time.advance(30_000);
     assertInstanceOf(Command.FirstQuota.class, node.proposed.getFirst().command());
     node.commit();
-    report(OTHER, Level.NEWEST);
-    report(THIRD, Level.NEWEST);
-    node.time.advance(1_000);
+    passWithReports(1_000, OTHER, THIRD);
     assertTrue(node.proposed.isEmpty());
-    assertEquals(Level.FIRST, node.states.view().level());
+    assertEquals(Level.OLDEST_SERVED, node.states.view().level());
   }
 
   @Test
-  void clusterWithDataStaysAtItsLevel() {
-    node.applyElsewhere(new Command.FirstQuota(QUOTA_BYTES));
+  void newClusterGetsTheNewestLevelIfTheAbsentMemberComesSoon() {
     startNewCluster();
-    report(OTHER, Level.NEWEST);
-    report(THIRD, Level.NEWEST);
-    node.time.advance(1_000);
-    assertTrue(node.proposed.isEmpty());
+    passWithReports(1_100, OTHER);
+    node.commit();
+    passWithReports(200, OTHER, THIRD);
+    assertEquals(new Command.RaiseLevel(Level.NEWEST), node.proposed.getFirst().command());
+  }
+
+  @Test
+  void newClusterWithAMemberOfThePreviousReleaseGetsItsLevel() {
+    startNewCluster();
+    report(OTHER, Level.OLDEST_SERVED);
+    node.time.advance(100);
+    assertEquals(new Command.RaiseLevel(Level.OLDEST_SERVED), node.proposed.getFirst().command());
   }
 
   @Test
@@ -148,30 +152,6 @@ class ClusterLevelTest {
   }
 
   private void report(NodeId from, int levelMax) {
-    node.arrive(from, new ServiceMessage.Report(1, 0, reportOf(levelMax)));
-  }
-
-  private static MemberReport reportOf(int levelMax) {
-    return new MemberReport(
-        levelMax,
-        1,
-        1,
-        1,
-        "1.0",
-        1 << 30,
-        false,
-        5,
-        -1,
-        List.of(),
-        null,
-        "",
-        "",
-        List.of(),
-        Bottlenecks.NONE,
-        ClientPorts.NONE,
-        null,
-        SnapshotStrain.NONE,
-        null,
-        0);
+    node.reportLevel(from, levelMax, LevelSupport.FRESH);
   }
 }

@@ -66,11 +66,13 @@ final class CoordinatorFixture {
   Room room = Room.AMPLE;
   boolean shortOfMemory;
   long heapBytes = 100;
+  LevelSupport levelSupport = LevelSupport.FRESH;
   long forceNanos;
   long term = 1;
   @Nullable NodeId leader = SELF;
   Membership membership = new Membership(List.of(SELF));
   boolean connected = true;
+  private @Nullable NodeId absent;
   @Nullable NodeId starting;
   long clusterTimeMillis = 1_000;
   long confirmedAtNanos = RaftStatus.NEVER;
@@ -163,7 +165,15 @@ final class CoordinatorFixture {
                 List::of,
                 () -> null,
                 new HostInfo(
-                    "", "", () -> -1, () -> null, "", ClientPorts.NONE, null, () -> heapBytes),
+                    "",
+                    "",
+                    () -> -1,
+                    () -> null,
+                    "",
+                    ClientPorts.NONE,
+                    null,
+                    () -> heapBytes,
+                    () -> levelSupport),
                 new IdRules()),
             options);
   }
@@ -277,6 +287,39 @@ final class CoordinatorFixture {
   void arrive(NodeId from, ServiceMessage message) {
     coordinator.onService(from, ServiceCodec.encode(message));
     time.advance(0);
+  }
+
+  void disconnect(NodeId member) {
+    absent = member;
+    coordinator.onDisconnected(member);
+  }
+
+  /** Delivers the report of a healthy member that supports {@code levelMax}. */
+  void reportLevel(NodeId from, int levelMax, LevelSupport support) {
+    MemberReport report =
+        new MemberReport(
+            levelMax,
+            1,
+            1,
+            1,
+            "1.0",
+            1 << 30,
+            false,
+            5,
+            -1,
+            List.of(),
+            null,
+            "",
+            "",
+            List.of(),
+            Bottlenecks.NONE,
+            ClientPorts.NONE,
+            null,
+            SnapshotStrain.NONE,
+            null,
+            0,
+            support);
+    arrive(from, new ServiceMessage.Report(1, 0, report));
   }
 
   static Command put(String key) {
@@ -414,7 +457,7 @@ final class CoordinatorFixture {
 
     @Override
     public boolean connected(NodeId peer) {
-      return connected;
+      return connected && !peer.equals(absent);
     }
   }
 }

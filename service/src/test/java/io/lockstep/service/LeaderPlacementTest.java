@@ -59,7 +59,8 @@ class LeaderPlacementTest {
             null,
             strain,
             null,
-            0),
+            0,
+            LevelSupport.FRESH),
         age,
         0);
   }

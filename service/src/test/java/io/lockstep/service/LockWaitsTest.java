@@ -14,6 +14,7 @@ import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.LockRequest;
@@ -311,6 +312,7 @@ class LockWaitsTest {
     node.coordinator.onGone(CoordinatorFixture.OTHER);
     node.time.advance(100);
     assertTrue(node.proposed.isEmpty(), "only the leader removes the waiters");
+    node.applyElsewhere(new Command.RaiseLevel(Level.NEWEST));
     node.coordinator.start();
     node.leader = CoordinatorFixture.SELF;
     node.time.advance(300);

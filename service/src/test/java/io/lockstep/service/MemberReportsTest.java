@@ -76,7 +76,8 @@ class MemberReportsTest {
         null,
         SnapshotStrain.NONE,
         null,
-        0);
+        0,
+        LevelSupport.FRESH);
   }
 
   private void arrive(MemberReport report) {
@@ -123,7 +124,16 @@ class MemberReportsTest {
         new ClientLoad(300, 2, 1),
         SnapshotStrain.LOADING,
         files,
-        0);
+        0,
+        LevelSupport.FRESH);
+  }
+
+  @Test
+  void supportOfTheLevelReachesTheOtherMembers() {
+    node.levelSupport = new LevelSupport(1_234, /* holdsLevel= */ true);
+    node.time.advance(1_000);
+    ServiceMessage.Report sent = (ServiceMessage.Report) node.sent.getLast().message();
+    assertEquals(node.levelSupport, sent.report().levelSupport());
   }
 
   @Test

@@ -357,11 +357,11 @@ class MemoryPressureTest {
     node.arrive(OTHER, new ServiceMessage.Forward(7, id, priority, payload));
   }
 
-  /** A report of version 0.7.0 ends before the strain. The open files and the heap follow it. */
+  /** The report of a member that is too old ends before the strain, which four bytes follow. */
   @Test
   void reportWithoutAStrainOrWithAnUnknownOneHasNone() {
     byte[] bytes = reportsOfFollower(true, true).getFirst().encode().toArray();
-    int strain = bytes.length - 3;
+    int strain = bytes.length - 5;
     MemberReport released = MemberReport.decode(Bytes.wrap(Arrays.copyOf(bytes, strain)));
     assertEquals(SnapshotStrain.NONE, released.strain());
     assertTrue(released.stalenessMillis() >= 0);

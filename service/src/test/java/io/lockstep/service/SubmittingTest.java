@@ -354,6 +354,7 @@ class SubmittingTest {
   @Test
   void idleLeaderCompactsTheHistoryWhenItBecomesOld() {
     CoordinatorFixture idle = new CoordinatorFixture(CoordinatorOptions.DEFAULT, 64 << 20);
+    idle.applyElsewhere(new Command.RaiseLevel(Level.NEWEST));
     idle.applyElsewhere(new Command.FirstQuota(64 << 20));
     idle.applyElsewhere(
         new Command.SetLimits(

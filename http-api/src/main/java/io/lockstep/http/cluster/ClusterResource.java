@@ -21,6 +21,7 @@ import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.StateAgreement;
 import io.lockstep.raft.StateDigest;
 import io.lockstep.service.Coordinator;
+import io.lockstep.service.MemberLevels;
 import io.lockstep.service.MemberReport;
 import io.lockstep.service.MemberReports;
 import java.time.Instant;
@@ -131,15 +132,20 @@ public final class ClusterResource {
   }
 
   private void writeLevel(JsonWriter json, int level) {
-    MemberReports reports = coordinator.reports();
-    json.field("level", level).field("level_possible", Math.max(level, reports.levelOfAll()));
+    MemberLevels levels = coordinator.levels();
+    List<MemberLevels.Blocking> blocking =
+        level < Level.NEWEST ? levels.blocking(Level.NEWEST) : List.of();
+    json.field("level", level).field("level_possible", blocking.isEmpty() ? Level.NEWEST : level);
     json.name("level_blocked_by").beginArray();
-    if (level < Level.NEWEST) {
-      for (MemberReports.Blocking blocking : reports.blocking(level + 1)) {
-        json.begin().field("id", blocking.member().text()).field("reason", blocking.reason()).end();
-      }
+    for (MemberLevels.Blocking member : blocking) {
+      json.begin().field("id", member.member().text()).field("reason", member.reason()).end();
     }
-    json.endArray();
+    json.endArray().name("level_held_by").beginArray();
+    levels.holders().forEach(member -> json.value(member.text()));
+    json.endArray().field("migrating", level < Level.OLDEST_SERVED);
+    if (level >= Level.OLDEST_SERVED && level < Level.NEWEST) {
+      levels.millisUntilRaise().ifPresent(millis -> json.field("level_raise_in_ms", millis));
+    }
   }
 
   private void writeWarnings(
@@ -166,6 +172,9 @@ public final class ClusterResource {
     PredecessorWarnings.write(json, replaced);
     json.name("warnings").beginArray();
     replaced.forEach(member -> json.value(PredecessorWarnings.of(member)));
+    if (coordinator.view().level() < Level.OLDEST_SERVED) {
+      coordinator.levels().migrationObstacles().forEach(json::value);
+    }
     warnings.forEach(json::value);
     bottlenecks.forEach(json::value);
     CertificateWarnings.of(reports, now).forEach(json::value);

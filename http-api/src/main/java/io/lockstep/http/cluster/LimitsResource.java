@@ -18,7 +18,6 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Verb;
-import io.lockstep.service.Coordinator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -34,7 +33,7 @@ public final class LimitsResource {
   private final Mutations mutations;
   private final Reads reads;
 
-  public LimitsResource(Coordinator coordinator, Mutations mutations, Reads reads) {
+  public LimitsResource(Mutations mutations, Reads reads) {
     this.mutations = mutations;
     this.reads = reads;
   }

@@ -5,6 +5,7 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problem.Member;
 import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
@@ -14,20 +15,16 @@ import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.service.Coordinator;
-import io.lockstep.service.MemberReports;
-import io.lockstep.service.MemberReports.Blocking;
+import io.lockstep.service.MemberLevels.Blocking;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** {@code POST /v1/cluster:upgrade}: raises the cluster's {@link Level}. */
 public final class UpgradeResource {
   /** A requested level is capped at this value, which no release supports. */
   private static final int LEVEL_MAX = 1_000_000;
-
-  /** Stands for the highest level that all members support, if the request names no level. */
-  private static final int HIGHEST = 0;
 
   private static final int JSON_BYTES = 128;
 
@@ -46,7 +43,7 @@ public final class UpgradeResource {
     exchange.body(
         body -> {
           JsonBody json = JsonBody.parse(body);
-          int requested = (int) Math.min(json.number("level", Level.FIRST, HIGHEST), LEVEL_MAX);
+          int requested = (int) Math.min(json.number("level", 1, Level.NEWEST), LEVEL_MAX);
           json.finish();
           // The linearizable read ensures that this node knows all members added so far.
           reads.current(
@@ -56,55 +53,28 @@ public final class UpgradeResource {
         });
   }
 
-  private void upgrade(Exchange exchange, KvView view, int requested, JsonBody json) {
-    MemberReports reports = coordinator.reports();
-    int level = requested == HIGHEST ? highest(view, reports.levelOfAll()) : requested;
-    if (level <= view.level()) {
+  private void upgrade(Exchange exchange, KvView view, int level, JsonBody json) {
+    if (view.level() < Level.OLDEST_SERVED) {
+      // Only admin.sock gets here. The leader's migration also takes care of the quota.
+      exchange.problem(RecoveryProblem.of(RecoveryStatus.MIGRATING));
+    } else if (level <= view.level()) {
       answer(exchange, view.revision(), view.level());
-      return;
+    } else {
+      raise(exchange, level, json);
     }
-    List<Blocking> blocking = reports.blocking(level);
-    Problem refusal = blocking.isEmpty() ? quotaRefusal(view, level) : tooOld(level, blocking);
-    if (refusal == null) {
+  }
+
+  private void raise(Exchange exchange, int level, JsonBody json) {
+    List<Blocking> blocking = coordinator.levels().blocking(level);
+    if (blocking.isEmpty()) {
       mutations.submit(
           exchange,
           new Command.RaiseLevel(level),
           json,
           (x, applied, result) -> answer(x, applied.revision(), level));
     } else {
-      exchange.problem(refusal);
+      exchange.problem(tooOld(level, blocking));
     }
-  }
-
-  /**
-   * Returns the highest level that all members support. If the cluster already has that level,
-   * returns the next one, if any, so that the response names the members that do not support it.
-   */
-  static int highest(KvView view, int supported) {
-    return supported > view.level() ? supported : Math.min(view.level() + 1, Level.NEWEST);
-  }
-
-  /** A higher level can count more of the state. Returns null if the quota has room for that. */
-  private static @Nullable Problem quotaRefusal(KvView view, int level) {
-    long quota = view.limits().quotaBytes();
-    long added = view.bytesAddedAt(level);
-    long history = view.events().weightBytes();
-    long withoutHistory = view.usedBytes() - history + added;
-    long used = withoutHistory + Math.min(history, view.limits().historyBytesMax());
-    if (quota == 0 || added == 0 || used <= quota) {
-      return null;
-    }
-    // The history takes a quarter of the new quota, and the state needs some room to grow.
-    long mebibytes = ((withoutHistory + withoutHistory / 2) >> 20) + 1;
-    return Problem.of(
-            ProblemCode.QUOTA_EXCEEDED,
-            ("level %s counts more of the state, which would then exceed the quota by %s %%."
-                    + " The state and its history need a quota of %3$s MiB: if each node has twice"
-                    + " that heap, run 'lockstep limits set quota_bytes=%3$sMiB',"
-                    + " and upgrade again")
-                .formatted(level, Math.ceilDiv((used - quota) * 100, quota), mebibytes))
-        .with("used", used)
-        .with("limit", quota);
   }
 
   private static Problem tooOld(int level, List<Blocking> blocking) {

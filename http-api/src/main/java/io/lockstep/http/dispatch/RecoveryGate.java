@@ -8,6 +8,7 @@ import io.lockstep.http.server.ServerContext;
 import io.lockstep.raft.RecoveryStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -16,14 +17,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps requests away from the state until the node has recovered its users and permissions; see
- * {@link RecoveryStatus}. It does the same while the node loads a snapshot in place of its keys. It
- * comes before routing and authentication, so it covers every protocol. Most recoveries are short,
- * so a request waits briefly before it is refused. Owned by one loop.
+ * Keeps requests away from the state until the node has recovered its users and permissions, and
+ * the leader has migrated older data; see {@link RecoveryStatus}. It does the same while the node
+ * loads a snapshot in place of its keys. It comes before routing and authentication, so it covers
+ * every protocol. Most recoveries are short, so a request waits briefly before it is refused. Owned
+ * by one loop.
  */
 public final class RecoveryGate {
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
   private static final long POLL_MILLIS = 10;
+
+  /** These tell an operator why a migration waits. The node has its permissions by then. */
+  private static final Set<String> STATUS_PATHS = Set.of("/v1/cluster", "/v1/diagnostics");
 
   private final HttpLoop loop;
   private final ServerContext parts;
@@ -61,6 +66,9 @@ public final class RecoveryGate {
   }
 
   private boolean blocks(Exchange exchange, RecoveryStatus status) {
+    if (status == RecoveryStatus.MIGRATING && STATUS_PATHS.contains(exchange.target().path())) {
+      return false;
+    }
     boolean lacksState =
         !status.isDone() || (parts.nodeInfo().isLoading() && !needsNoKeys.test(exchange));
     return lacksState && !showsNoData.test(exchange.target().path());

@@ -21,8 +21,11 @@ public final class RecoveryProblem {
         .retryAfter(Problems.jittered());
   }
 
-  /** The refusal of a node that has not recovered its users and permissions yet. */
+  /** The refusal of a node that has not recovered its permissions, or migrated its data, yet. */
   public static Problem of(RecoveryStatus status) {
+    if (status == RecoveryStatus.MIGRATING) {
+      return Problem.of(ProblemCode.NO_LEADER, status.reason()).retryAfter(Problems.jittered());
+    }
     String needsLeader = status == RecoveryStatus.REPLAYING ? "" : Problems.IF_NO_MAJORITY;
     return Problem.of(ProblemCode.NO_LEADER, status.reason() + ADVICE + needsLeader)
         .retryAfter(Problems.jittered());
@@ -30,6 +33,8 @@ public final class RecoveryProblem {
 
   /** Whether this class has created {@code problem}. */
   public static boolean matches(Problem problem) {
-    return problem.detail().contains(ADVICE) || problem.detail().startsWith(LOADING);
+    return problem.detail().contains(ADVICE)
+        || problem.detail().startsWith(LOADING)
+        || problem.detail().equals(RecoveryStatus.MIGRATING.reason());
   }
 }

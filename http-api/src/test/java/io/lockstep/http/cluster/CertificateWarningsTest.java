@@ -9,6 +9,7 @@ import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.service.Bottlenecks;
 import io.lockstep.service.ClientPorts;
+import io.lockstep.service.LevelSupport;
 import io.lockstep.service.MemberReport;
 import io.lockstep.service.SnapshotStrain;
 import java.nio.file.Path;
@@ -61,7 +62,8 @@ class CertificateWarningsTest {
         null,
         SnapshotStrain.NONE,
         null,
-        0);
+        0,
+        LevelSupport.FRESH);
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

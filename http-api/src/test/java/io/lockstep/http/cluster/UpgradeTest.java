@@ -5,20 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.LabelledLeases;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RecoveryStatus;
+import io.lockstep.service.LevelSupport;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,7 +34,10 @@ class UpgradeTest {
   @BeforeAll
   static void start() {
     List<NodeId> ids = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
-    nodes = ids.stream().map(id -> HttpTestNode.atFirstLevel(id, ids, NETWORK)).toList();
+    nodes =
+        ids.stream()
+            .map(id -> HttpTestNode.withOldData(id, ids, NETWORK, () -> LevelSupport.FRESH))
+            .toList();
     nodes.forEach(HttpTestNode::start);
   }
 
@@ -49,21 +51,25 @@ class UpgradeTest {
     RawHttpClient http = nodes.getFirst().client();
     NodeId disconnected = nodes.getLast().id;
     awaitReports();
+    Waiting.until("the data is migrated", () -> http.get("/v1/kv/none").status() == 404);
     JsonNode before = http.get("/v1/cluster").json();
-    assertEquals(Level.FIRST, before.path("level").asInt());
+    assertEquals(Level.OLDEST_SERVED, before.path("level").asInt());
     assertEquals(Level.NEWEST, before.path("level_possible").asInt());
     assertTrue(before.path("level_blocked_by").isEmpty(), before::toString);
-    assertEquals(Level.FIRST, http.post(UPGRADE, "{\"level\":1}").json().path("level").asInt());
+    assertEquals(Duration.ofDays(1).toMillis(), before.path("level_raise_in_ms").asLong());
+    assertEquals(
+        Level.OLDEST_SERVED, http.post(UPGRADE, "{\"level\":1}").json().path("level").asInt());
 
     NETWORK.disconnect(disconnected);
     JsonNode blocked = http.get("/v1/cluster").json();
-    assertEquals(Level.FIRST, blocked.path("level_possible").asInt());
+    assertEquals(Level.OLDEST_SERVED, blocked.path("level_possible").asInt());
     assertEquals(disconnected.text(), blocked.at("/level_blocked_by/0/id").asText());
     assertEquals("it is not connected", blocked.at("/level_blocked_by/0/reason").asText());
+    assertFalse(blocked.has("level_raise_in_ms"), blocked::toString);
     JsonNode last = blocked.at("/members/2");
     assertFalse(last.path("connected").asBoolean());
     assertTrue(last.has("report_age_ms") && last.has("applied_index"), "the last report is shown");
-    for (String body : List.of("", "{\"level\":2}")) {
+    for (String body : List.of("", "{\"level\":10}")) {
       Response refused = awaitLeaderAndUpgrade(http, body);
       assertEquals(409, refused.status(), refused::text);
       assertEquals("member-too-old", refused.json().path("code").asText());
@@ -73,8 +79,6 @@ class UpgradeTest {
 
     NETWORK.reconnect(disconnected);
     awaitReports();
-    assertEquals(200, awaitLeaderAndUpgrade(http, "{\"level\":2}").status());
-    assertOnlyPlainGuardsWork(http);
     Response raised = awaitLeaderAndUpgrade(http, "");
     assertEquals("{\"level\":10}", raised.json().toString());
     Waiting.until(
@@ -88,31 +92,34 @@ class UpgradeTest {
   }
 
   @Test
-  void upgradeThatWouldExceedTheQuotaNamesOneThatIsEnough() throws IOException {
-    try (HttpTestNode node = LabelledLeases.startNode()) {
+  void olderDataIsServedOnlyAfterItsMigrationAndTheStatusNamesTheObstacle() throws IOException {
+    NodeId self = new NodeId("n1");
+    AtomicReference<LevelSupport> support =
+        new AtomicReference<>(new LevelSupport(0, /* holdsLevel= */ true));
+    try (HttpTestNode node =
+        HttpTestNode.withOldData(self, List.of(self), new TestNetwork(), support::get).start()) {
       RawHttpClient http = node.client();
+      Waiting.until(
+          "the node has recovered", () -> node.coordinator.recovery() == RecoveryStatus.MIGRATING);
+      String brief = "Request-Timeout: 100ms";
+      for (Response refused :
+          List.of(
+              http.put("/v1/kv/a", "x", brief),
+              http.get("/v1/kv/a?consistency=stale", brief),
+              http.post(UPGRADE, "", brief))) {
+        assertEquals(503, refused.status(), refused::text);
+        assertEquals(RecoveryStatus.MIGRATING.reason(), refused.json().path("detail").asText());
+      }
+      assertEquals(503, http.get("/readyz").status());
+      JsonNode status = http.get("/v1/cluster").json();
+      assertTrue(status.path("migrating").asBoolean(), status::toString);
+      assertEquals("[\"n1\"]", status.path("level_held_by").toString());
+      assertTrue(status.at("/warnings/0").asText().contains("n1 prevents that"), status::toString);
 
-      Response refused = http.post(UPGRADE, "");
+      support.set(LevelSupport.FRESH);
 
-      assertEquals("quota-exceeded", refused.json().path("code").asText(), refused::text);
-      assertEquals(Level.SIXTH, node.coordinator.view().level());
-      Matcher command =
-          Pattern.compile("'lockstep limits set quota_bytes=(\\d+)MiB'").matcher(refused.text());
-      assertTrue(command.find(), refused::text);
-      Compaction.setQuota(node, Long.parseLong(command.group(1)) << 20);
-      assertEquals(Level.NEWEST, http.post(UPGRADE, "").json().path("level").asInt());
-      assertEquals(200, http.post("/v1/locks/a:acquire", "{}").status());
-    }
-  }
-
-  private static void assertOnlyPlainGuardsWork(RawHttpClient http) throws IOException {
-    assertEquals(412, http.put("/v1/kv/a", "x", "If-Lock: a;token=1").status());
-    for (Response refused :
-        List.of(
-            http.put("/v1/kv/a", "x", "If-Leader: a;token=1"),
-            http.put("/v1/kv/a", "x", "If-Lock: a;token=1;lease=" + new LeaseId(1, 1)),
-            http.post("/v1/txn", "{\"if\":[{\"once\":\"a\",\"token\":1}],\"then\":[]}"))) {
-      assertEquals("level-too-low", refused.json().path("code").asText(), refused::text);
+      Waiting.until("the node serves", () -> http.put("/v1/kv/a", "x").status() == 201);
+      assertEquals(Level.OLDEST_SERVED, node.coordinator.view().level());
     }
   }
 
@@ -125,7 +132,7 @@ class UpgradeTest {
         "all members have reported",
         () ->
             nodes.stream()
-                .allMatch(node -> node.coordinator.reports().blocking(Level.NEWEST).isEmpty()));
+                .allMatch(node -> node.coordinator.levels().blocking(Level.NEWEST).isEmpty()));
   }
 
   /** Waits for a leader first, because the disconnected member may have led the cluster. */

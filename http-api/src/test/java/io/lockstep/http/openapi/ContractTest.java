@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.LabelledLeases;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestCertificates;
@@ -343,7 +342,7 @@ class ContractTest {
     List<NodeId> members = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
     try (HttpTestNode node =
         new HttpTestNode(members.getFirst(), members, new TestNetwork(), DEFAULT)) {
-      node.start();
+      node.startCutOff();
       requestAll(node.client(), ANY_STATUS, operationsWithStatus(503), "Request-Timeout: 100ms");
       for (Operation operation : operationsWithStatus(503)) {
         String target = contract.description.example(operation);
@@ -389,9 +388,6 @@ class ContractTest {
       for (Operation operation : operationsWithStatus(507)) {
         requestExample(node.client(), operation, "Request-Timeout: 100ms");
       }
-    }
-    try (HttpTestNode node = LabelledLeases.startNode()) {
-      contract.request(node.client(), 507, "POST", "/v1/cluster:upgrade", "");
     }
   }
 

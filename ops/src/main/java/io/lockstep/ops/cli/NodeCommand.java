@@ -168,6 +168,13 @@ public final class NodeCommand implements Callable<Integer> {
               + " than this, 10ms to 1h (default: 1s).")
   private String stallThreshold = "1s";
 
+  @Option(
+      names = "--hold-level",
+      description =
+          "Keeps the leader from raising the cluster's level by itself, so that you can go back to"
+              + " the previous version until you run 'lockstep upgrade'.")
+  private boolean holdLevel;
+
   @Override
   public Integer call() throws StartupException, InterruptedException {
     if (!heap.isBlank() && System.getProperty("lockstep.runnableJar") != null) {
@@ -213,7 +220,8 @@ public final class NodeCommand implements Callable<Integer> {
           audit.isBlank() ? null : DataFolder.named("--audit", audit),
           issuer.issuer(),
           OptionValues.parse("--zone", zone, Zones::parse),
-          OptionValues.duration("--stall-threshold", stallThreshold, 10));
+          OptionValues.duration("--stall-threshold", stallThreshold, 10),
+          holdLevel);
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(
           Objects.requireNonNull(spec).commandLine(), wrong.getMessage(), wrong);

@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the certificates; null for a node without TLS, whose peers are on the same machine
  * @param zone the zone of the machine; empty for none
  * @param stallThreshold the CPU time above which a turn of a shared thread is a stall
+ * @param holdsLevel whether this node forbids that the leader raises the level by itself
  */
 public record NodeConfig(
     NodeId id,
@@ -67,7 +68,8 @@ public record NodeConfig(
     @Nullable Path audit,
     @Nullable TokenIssuer issuer,
     String zone,
-    Duration stallThreshold) {
+    Duration stallThreshold,
+    boolean holdsLevel) {
   /** The default of {@code --stall-threshold}. */
   public static final Duration STALL_THRESHOLD = Duration.ofSeconds(1);
 
@@ -104,7 +106,8 @@ public record NodeConfig(
         null,
         null,
         "",
-        STALL_THRESHOLD);
+        STALL_THRESHOLD,
+        /* holdsLevel= */ false);
   }
 
   /**

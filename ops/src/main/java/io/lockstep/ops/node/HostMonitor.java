@@ -7,6 +7,7 @@ import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.service.ClientPorts;
 import io.lockstep.service.FileShortage;
 import io.lockstep.service.HostInfo;
+import io.lockstep.service.LevelSupport;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +59,11 @@ final class HostMonitor {
   }
 
   /** Returns the host information that this node reports to the other members. */
-  HostInfo facts(Supplier<@Nullable TlsIdentity> tls, ClientPorts ports, int connections) {
+  HostInfo facts(
+      Supplier<@Nullable TlsIdentity> tls,
+      ClientPorts ports,
+      int connections,
+      Supplier<LevelSupport> levelSupport) {
     FileShortage files = OpenFileLimit.ofProcess().shortage(connections);
     return new HostInfo(
         Build.version(),
@@ -68,6 +73,7 @@ final class HostMonitor {
         zone,
         ports,
         files,
-        Runtime.getRuntime()::maxMemory);
+        Runtime.getRuntime()::maxMemory,
+        levelSupport);
   }
 }

@@ -41,14 +41,18 @@ import io.lockstep.service.Coordinator;
 import io.lockstep.service.CoordinatorOptions;
 import io.lockstep.service.CoordinatorParts;
 import io.lockstep.service.IdRules;
+import io.lockstep.service.LevelSupport;
 import io.lockstep.service.PeerMessageRouter;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -201,9 +205,20 @@ final class NodeAssembly {
             host.facts(
                 certificates == null ? () -> null : certificates.node()::current,
                 config.clients().ports(certificates != null),
-                config.clients().connectionsMax()),
+                config.clients().connectionsMax(),
+                levelSupport(identity)),
             new IdRules()),
         CoordinatorOptions.DEFAULT.withOutstandingAtMost(QUEUE_BYTES));
+  }
+
+  /** Counts on with the monotonic clock, so that a step of the wall clock raises no level. */
+  private Supplier<LevelSupport> levelSupport(Identity identity) {
+    Duration before =
+        new LevelSupportFile(config.data()).recordStart(identity.startNumber(), Instant.now());
+    long startNanos = clock.nanoTime();
+    return () ->
+        new LevelSupport(
+            before.plusNanos(clock.nanoTime() - startNanos).toMillis(), config.holdsLevel());
   }
 
   private void watchCertificates(PeriodicChecks checks) throws StartupException {

@@ -10,6 +10,7 @@ import io.lockstep.ops.testkit.TestControl;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.peer.RejectionReason;
+import io.lockstep.service.Coordinator;
 import io.lockstep.service.FileShortage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -158,9 +159,13 @@ public final class NodeProcess {
   /** Waits, without a timeout, until a majority of the voters confirms a read. */
   private void awaitReady(RunningNode parts) throws StartupException, InterruptedException {
     CountDownLatch ready = new CountDownLatch(1);
+    Coordinator coordinator = parts.coordinator();
     ReadinessProbe probe =
         new ReadinessProbe(
-            parts.raft(), parts.coordinator()::isSettingUp, parts.loops().service(), ready);
+            parts.raft(),
+            () -> coordinator.isSettingUp() || !coordinator.recovery().isDone(),
+            parts.loops().service(),
+            ready);
     probe.begin();
     while (!ready.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       checkMembership(parts);

@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Repeats a linearizable read until one succeeds, and a new cluster has its level and quota. */
+/** Repeats a linearizable read until one succeeds, and the cluster has its level and quota. */
 final class ReadinessProbe implements ReadCompletion {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 

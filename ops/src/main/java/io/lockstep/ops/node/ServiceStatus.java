@@ -73,6 +73,9 @@ final class ServiceStatus {
     RaftStatus status = parts.raft().status();
     if (parts.raft().recovery() == RecoveryStatus.REPLAYING) {
       return new State("replaying its log", NEVER);
+    } else if (status.leader() != null
+        && parts.coordinator().recovery() == RecoveryStatus.MIGRATING) {
+      return new State("waiting for the leader to raise the level", WAITING_SECONDS);
     } else if (status.leader() != null) {
       String role = status.isLeader() ? "the leader" : "a follower of " + status.leader();
       return ready

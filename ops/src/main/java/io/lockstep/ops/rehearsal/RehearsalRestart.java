@@ -76,6 +76,7 @@ record RehearsalRestart(int transactions, int puts) {
         config.audit(),
         config.issuer(),
         config.zone(),
-        config.stallThreshold());
+        config.stallThreshold(),
+        config.holdsLevel());
   }
 }

@@ -45,7 +45,8 @@ class NodeConfigTest {
         null,
         null,
         "",
-        NodeConfig.STALL_THRESHOLD);
+        NodeConfig.STALL_THRESHOLD,
+        /* holdsLevel= */ false);
   }
 
   private static NodeConfig config(String id, String cluster, int segmentMebibytes) {

@@ -49,6 +49,7 @@ public final class DataDirectory implements AutoCloseable {
           "repair",
           "diverged",
           "secret",
+          "level-support",
           "lost+found");
   private static final String UNFINISHED = ".new";
 

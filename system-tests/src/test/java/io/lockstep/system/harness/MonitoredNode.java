@@ -129,7 +129,8 @@ public final class MonitoredNode implements AutoCloseable {
         null,
         null,
         "",
-        NodeConfig.STALL_THRESHOLD);
+        NodeConfig.STALL_THRESHOLD,
+        /* holdsLevel= */ false);
   }
 
   @Override

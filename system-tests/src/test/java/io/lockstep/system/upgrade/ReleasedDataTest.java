@@ -269,7 +269,8 @@ class ReleasedDataTest {
         null,
         null,
         "",
-        NodeConfig.STALL_THRESHOLD);
+        NodeConfig.STALL_THRESHOLD,
+        /* holdsLevel= */ false);
   }
 
   private static ClientRules rulesWithZooKeeper() {

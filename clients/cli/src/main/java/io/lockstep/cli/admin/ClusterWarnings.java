@@ -116,12 +116,24 @@ final class ClusterWarnings {
               + String.join(", ", versions)
               + ". Finish the upgrade.");
     }
-    long possible = cluster.number("level_possible", 0);
-    if (possible > cluster.number("level", 1)) {
+    long possible = cluster.number("level_possible");
+    List<String> holders = cluster.list("level_held_by").stream().map(Json::asText).toList();
+    String supported = "All members support level " + possible + ". ";
+    if (cluster.has("level_raise_in_ms")) {
+      long minutes = Math.max(1, cluster.number("level_raise_in_ms") / 60_000);
       warnings.add(
-          "All members support level "
-              + possible
-              + ". Run 'lockstep upgrade' when you will not go back to an earlier version.");
+          supported
+              + "The leader raises the level in "
+              + Durations.format(Duration.ofMinutes(minutes))
+              + ", and you cannot go back to the previous version after that. 'lockstep upgrade'"
+              + " does it now, and a node with --hold-level prevents it.");
+    } else if (possible > cluster.number("level") && !cluster.flag("migrating")) {
+      warnings.add(
+          supported
+              + (holders.isEmpty()
+                  ? ""
+                  : "--hold-level is set on " + String.join(", ", holders) + ". ")
+              + "Run 'lockstep upgrade' when you will not go back to the previous version.");
     }
   }
 }

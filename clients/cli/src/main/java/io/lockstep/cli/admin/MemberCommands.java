@@ -102,14 +102,15 @@ public final class MemberCommands {
   /** {@code upgrade}. */
   @Command(
       description = {
-        "Raise the level of the cluster after all members run a new version.",
-        "You cannot undo this: earlier versions then refuse the cluster's data."
+        "Raise the level of the cluster now, after all members run a new version.",
+        "You cannot undo this: earlier versions then refuse the cluster's data.",
+        "Otherwise the leader raises the level after a day, unless a node has --hold-level."
       })
   public static final class Upgrade extends AdminCommand {
     @Option(
         names = "--level",
         paramLabel = "N",
-        description = "The new level. Default: the highest that all members support.")
+        description = "The new level. Default: the newest.")
     @Nullable Integer level;
 
     @Override

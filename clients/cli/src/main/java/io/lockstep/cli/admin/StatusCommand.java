@@ -43,7 +43,7 @@ public final class StatusCommand extends AdminCommand {
     }
     requireOneCluster(cluster);
     List<String> warnings = new ArrayList<>(ClusterWarnings.of(cluster));
-    if (cluster.has("leader")) {
+    if (cluster.has("leader") && !cluster.flag("migrating")) {
       warnings.addAll(new ShardWarnings(api(), settings().timeout()).read());
       warnings.addAll(LockWarnings.read(api(), settings().timeout(), null, null));
     }
@@ -85,7 +85,7 @@ public final class StatusCommand extends AdminCommand {
             "Cluster  "
                 + cluster.text("cluster_id", "unknown")
                 + " at level "
-                + cluster.number("level", 1)
+                + cluster.number("level")
                 + ", as "
                 + cluster.text("node")
                 + " sees it");

@@ -12,8 +12,8 @@ class ClusterWarningsTest {
       Json.object()
           .put("node", "n1")
           .put("leader", "n1")
-          .put("level", 3)
-          .put("level_possible", 3)
+          .put("level", 10)
+          .put("level_possible", 10)
           .put("state", Json.object().put("used_bytes", 79).put("quota_bytes", 100))
           .put("members", List.of(voter("n1"), voter("n2"), voter("n3")));
   private final Json third = cluster.list("members").get(2);
@@ -54,14 +54,26 @@ class ClusterWarningsTest {
   @Test
   void problemsOfTheClusterComeInOrderOfUrgency() {
     cluster.get("state").put("used_bytes", 80).put("agreement", "diverged");
-    cluster.put("level", 2).put("warnings", List.of("from the node"));
+    cluster.put("level", 9).put("warnings", List.of("from the node"));
     cluster.get("members").add(voter("n4"));
     assertWarnings(
         "The state of n1 differs",
         "The cluster has 4 voters",
         "The state uses 80 %",
         "from the node",
-        "All members support level 3");
+        "All members support level 10");
+  }
+
+  @Test
+  void levelThatWillRiseByItselfIsAnnouncedWithItsTime() {
+    cluster.put("level", 9).put("level_raise_in_ms", 7_200_000);
+    assertWarnings("All members support level 10. The leader raises the level in 2h");
+  }
+
+  @Test
+  void levelThatAMemberHoldsNamesTheMember() {
+    cluster.put("level", 9).put("level_held_by", List.of("n2"));
+    assertWarnings("All members support level 10. --hold-level is set on n2. Run");
   }
 
   @Test
