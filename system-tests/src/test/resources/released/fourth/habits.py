@@ -47,14 +47,13 @@ def start(function, *arguments, **options):
 
 
 def connect_to_mock(answer):
-    """The mock sends no header of Lockstep."""
-
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             request = self.rfile.read(int(self.headers.get("Content-Length", 0)))
             status, body = answer(self.path, json.loads(request or "{}"))
             self.send_response_only(status)
             self.send_header("Content-Type", "application/json")
+            self.send_header("Lockstep-Node", "n1")
             self.end_headers()
             self.wfile.write(json.dumps(body).encode())
 

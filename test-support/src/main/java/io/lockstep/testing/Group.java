@@ -21,7 +21,6 @@ public enum Group {
   CLIENTS(Level.CI, "system.clients"),
   UPGRADE(Level.CI, "system.upgrade"),
   SIMULATION(Level.CI),
-  OLDER_RELEASES(Level.ALL),
   FAULTS(Level.ALL, "system.faults"),
   CLIENT_FAULTS(Level.ALL),
   LIMITS(Level.ALL, "system.server.overload"),

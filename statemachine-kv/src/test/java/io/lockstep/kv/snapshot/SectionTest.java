@@ -18,6 +18,7 @@ class SectionTest {
     assertEquals(24, Section.at(Level.SIXTH).size());
     assertEquals(26, Section.at(Level.SEVENTH).size());
     assertEquals(26, Section.at(Level.EIGHTH).size());
+    assertEquals(26, Section.at(Level.NINTH).size());
     assertEquals(Section.ALL, Section.at(Level.NEWEST));
   }
 

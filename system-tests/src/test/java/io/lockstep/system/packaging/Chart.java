@@ -35,9 +35,9 @@ final class Chart {
     return user;
   }
 
-  /** Returns the file of a released chart, as a word for the shell. */
-  static String of(Release release) {
-    return "'" + release.chart() + "'";
+  /** Returns the file of the chart of the last release, as a word for the shell. */
+  static String released() {
+    return "'" + Release.LAST.chart() + "'";
   }
 
   /** Returns the only code block of the page that contains this text, for the packed chart. */

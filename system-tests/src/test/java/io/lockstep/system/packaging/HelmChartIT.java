@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.Program;
-import io.lockstep.system.upgrade.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,7 +54,7 @@ class HelmChartIT {
   @Test
   void chartFileKeepsTheDefaultImageOfTheReleasedChart() throws Exception {
     String repository = "image: \"(.*):";
-    String released = user.run("helm template lockstep " + Chart.of(Release.FIFTH));
+    String released = user.run("helm template lockstep " + Chart.released());
     assertEquals(List.of("lockstep"), distinct(repository, released));
     assertEquals(List.of("lockstep"), distinct(repository, user.run(TEMPLATE)));
   }

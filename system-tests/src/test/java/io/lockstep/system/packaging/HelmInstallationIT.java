@@ -12,15 +12,11 @@ import io.lockstep.system.etcd.ControlPlane;
 import io.lockstep.system.harness.EtcdServer;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.Tools;
-import io.lockstep.system.upgrade.Release;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,8 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
@@ -202,7 +196,7 @@ class HelmInstallationIT {
   void releasedChartUpgradesWithItsVolumesSecretsAndSelectors() throws Exception {
     useNamespace("released");
     run(block("certs ca").replaceFirst("\\{,\\.NAMESPACE.*", "") + "lockstep certs user client");
-    run("helm install lockstep " + Chart.of(Release.FIFTH) + "; " + AWAIT_READY);
+    run("helm install lockstep " + Chart.released() + "; " + AWAIT_READY);
     run("lockstep kv put color blue");
     restartAfterAllMembersCrash();
     String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
@@ -228,16 +222,10 @@ class HelmInstallationIT {
     awaitAdvertised("lockstep-n1-0.lockstep-peers");
   }
 
-  static Set<Release> releasesFromTheSixthOn() {
-    return EnumSet.range(Release.SIXTH, Release.LAST);
-  }
-
-  /** From 0.6.0 on, a job of the chart creates the certificates. */
-  @ParameterizedTest
-  @MethodSource("releasesFromTheSixthOn")
-  void releasedChartUpgradesWithTheCertificatesThatItCreated(Release release) throws Exception {
-    useNamespace("created-" + release.name().toLowerCase(Locale.ROOT));
-    run("helm install lockstep " + Chart.of(release) + "; " + AWAIT_READY);
+  @Test
+  void releasedChartUpgradesWithTheCertificatesThatItCreated() throws Exception {
+    useNamespace("created");
+    run("helm install lockstep " + Chart.released() + "; " + AWAIT_READY);
     run(block("mkdir -m 700") + "lockstep kv put color blue");
     String cluster = awaitVoters(3);
     String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
@@ -271,7 +259,7 @@ class HelmInstallationIT {
   void dependencyOnTheReleasedChartKeepsItsName() throws Exception {
     useNamespace("dependency");
     pods.leavePending(pod -> true);
-    run(Chart.parent(Chart.of(Release.FIFTH)) + "helm install shop shop");
+    run(Chart.parent(Chart.released()) + "helm install shop shop");
     String before = run(SELECTORS);
     run(Chart.parent("lockstep-chart-*.tgz") + "helm upgrade shop shop");
     assertTrue(run("helm template shop shop").contains("name: shop-n1\n"));

@@ -15,8 +15,11 @@ import org.awaitility.Awaitility;
  * @param administrator the token of a user with the role {@code root}
  */
 public record Credentials(String administrator, List<Team> teams) {
-  /** Reads the credentials for a data directory or backup of a release. */
+  /** Reads the credentials for a data directory or backup of a release. The first has none. */
   static Credentials of(Release release, String name) throws IOException {
+    if (release == Release.FIRST) {
+      return new Credentials("", List.of());
+    }
     return Client.JSON.readValue(release.read(name + ".json"), Credentials.class);
   }
 

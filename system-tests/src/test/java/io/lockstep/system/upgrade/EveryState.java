@@ -29,6 +29,14 @@ public final class EveryState {
     }
   }
 
+  /** Waits until the cluster has removed the waiter whose connection has ended. */
+  static void awaitEndOfConnectedWaiter(Client client, String prefix) {
+    String lock = "/v1/locks/" + prefix + "exclusive";
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> client.expect(200, "GET", lock, "").number("queue_length") < 3);
+  }
+
   /** Writes all state. Returns the targets of the requests that read it. */
   SequencedSet<String> write() {
     String expiring = expiringLock();

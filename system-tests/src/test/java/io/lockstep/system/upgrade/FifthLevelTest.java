@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** As {@link FourthLevelTest}, for the fifth release and level. */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class FifthLevelTest extends LevelComparison {
+class FifthLevelTest {
   @Test
   void commandsOfShardsHaveTheSameResultAsInTheFifthRelease() throws IOException {
     compare(
@@ -59,13 +59,13 @@ class FifthLevelTest extends LevelComparison {
   }
 
   private void compare(Profile profile, String... needed) throws IOException {
-    Set<String> results = LogsWithQuotas.compareRandomLogs(program(), Level.FIFTH, profile);
+    Set<String> results = LogsWithQuotas.compareRandomLogs(Level.FIFTH, profile);
     assertTrue(results.containsAll(List.of(needed)), results::toString);
   }
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheFifthRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.FIFTH);
+    LogsWithQuotas.compareExpiryOfManyLeases(Level.FIFTH);
   }
 
   @Test
@@ -104,8 +104,7 @@ class FifthLevelTest extends LevelComparison {
   }
 
   private ReplicaPair pairAtFifthLevel() throws IOException {
-    ReplicaPair pair =
-        new ReplicaPair(program(), Level.FIFTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
+    ReplicaPair pair = new ReplicaPair(Level.FIFTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
     pair.raise(Level.FIFTH);
     return pair;
   }

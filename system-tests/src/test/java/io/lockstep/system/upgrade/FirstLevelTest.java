@@ -11,13 +11,13 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * With the same log, this version and the first release compute the same results, state hashes and
- * snapshots at the first level. So their members can form one cluster. {@code -Dlevel.seed=N
- * -Dlevel.seeds=1} runs one seed.
+ * With the same log, this version and the last release compute the same results, state hashes and
+ * snapshots at the first level. So both replay a log of the first release alike. {@code
+ * -Dlevel.seed=N -Dlevel.seeds=1} runs one seed.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class FirstLevelTest extends LevelComparison {
+class FirstLevelTest {
   private static final long FIRST_SEED = Long.getLong("level.seed", 1);
   private static final long SEEDS = Long.getLong("level.seeds", 1);
   private static final int ENTRIES = 1_000;
@@ -39,7 +39,7 @@ class FirstLevelTest extends LevelComparison {
 
   private void run(Profile profile) throws IOException {
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      ReplicaPair pair = new ReplicaPair(program(), Level.FIRST, seed, profile);
+      ReplicaPair pair = new ReplicaPair(Level.FIRST, seed, profile);
       for (int i = 0; i < ENTRIES; i++) {
         pair.applyRandom(UnaryOperator.identity());
       }

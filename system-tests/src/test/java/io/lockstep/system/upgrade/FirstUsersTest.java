@@ -35,6 +35,7 @@ class FirstUsersTest {
     NodeProcess node = NodeProcess.start(config);
     String token;
     try (Client client = new Client(config.client().port())) {
+      client.expect(200, "GET", "/v1/kv/?prefix", ""); // This waits for the migration.
       token = createUsers(config.data());
       assertAccess(client, token);
     } finally {
@@ -90,9 +91,6 @@ class FirstUsersTest {
     String role =
         "{\"permissions\":[{\"on\":\"key\",\"may\":[\"read\"]},"
             + "{\"on\":\"backup\",\"may\":[\"read\"]}]}";
-    String early = Curl.administrate(data, "PUT", "/v1/roles/reader", role);
-    assertTrue(early.contains("level-too-low") && early.endsWith(" 409"), early);
-    expect(200, Curl.administrate(data, "POST", "/v1/cluster:upgrade", ""));
     expect(201, Curl.administrate(data, "PUT", "/v1/roles/reader", role));
     expect(201, Curl.administrate(data, "PUT", "/v1/users/alice", "{\"roles\":[\"reader\"]}"));
     String issued = Curl.administrate(data, "POST", "/v1/users/alice:issue", "{}");

@@ -35,14 +35,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class FourthLevelTest extends LevelComparison {
+class FourthLevelTest {
   /** Enough for the replicas to exchange a snapshot. */
   private static final int LAST_ENTRIES = 250;
 
   @Test
   void everyCommandHasTheSameResultAsInTheFourthRelease() throws IOException {
     assertOccur(
-        LogsWithQuotas.compareRandomLogs(program(), Level.FOURTH, Profile.EVERYTHING.withShards()),
+        LogsWithQuotas.compareRandomLogs(Level.FOURTH, Profile.EVERYTHING.withShards()),
         "Forbidden",
         "GroupJoined",
         "ShardsReleased",
@@ -55,7 +55,7 @@ class FourthLevelTest extends LevelComparison {
   @Test
   void commandsOfClientsHaveTheSameResultAsInTheFourthRelease() throws IOException {
     assertOccur(
-        LogsWithQuotas.compareRandomLogs(program(), Level.FOURTH, Profile.CLIENTS),
+        LogsWithQuotas.compareRandomLogs(Level.FOURTH, Profile.CLIENTS),
         "KeysChanged",
         "LockGranted",
         "RequestSuperseded",
@@ -69,7 +69,7 @@ class FourthLevelTest extends LevelComparison {
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheFourthRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.FOURTH);
+    LogsWithQuotas.compareExpiryOfManyLeases(Level.FOURTH);
   }
 
   @Test
@@ -110,8 +110,7 @@ class FourthLevelTest extends LevelComparison {
   }
 
   private ReplicaPair pairAtFourthLevel() throws IOException {
-    ReplicaPair pair =
-        new ReplicaPair(program(), Level.FOURTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
+    ReplicaPair pair = new ReplicaPair(Level.FOURTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
     pair.raise(Level.FOURTH);
     return pair;
   }

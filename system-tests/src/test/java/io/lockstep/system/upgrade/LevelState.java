@@ -44,6 +44,9 @@ abstract class LevelState {
     if (release.level >= Level.EIGHTH) {
       states.add(new EighthLevelState(administrator, team));
     }
+    if (release.level >= Level.NINTH) {
+      states.add(new NinthLevelState(administrator, team));
+    }
     return states;
   }
 

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** Compares this version with a release, from the third level on, in logs with users and quotas. */
+/**
+ * Compares this version with the last release, from the third level on, in logs with users and
+ * quotas.
+ */
 final class LogsWithQuotas {
   static final long FIRST_SEED = Long.getLong("level.seed", 1);
 
@@ -35,11 +38,10 @@ final class LogsWithQuotas {
    * Each log begins one level below the given one, and ends at the newest level. Returns the types
    * of the results at the given level.
    */
-  static Set<String> compareRandomLogs(Release program, int level, Profile profile)
-      throws IOException {
+  static Set<String> compareRandomLogs(int level, Profile profile) throws IOException {
     Set<String> results = new TreeSet<>();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      ReplicaPair pair = new ReplicaPair(program, level, seed, profile);
+      ReplicaPair pair = new ReplicaPair(level, seed, profile);
       RandomUsers users = new RandomUsers(seed);
       pair.raise(level - 1);
       changeAccess(pair, users);
@@ -59,8 +61,8 @@ final class LogsWithQuotas {
   }
 
   /** Random entries follow while many leases expire in steps. */
-  static void compareExpiryOfManyLeases(Release program, int level) throws IOException {
-    ReplicaPair pair = new ReplicaPair(program, level, FIRST_SEED, Profile.LOCKS);
+  static void compareExpiryOfManyLeases(int level) throws IOException {
+    ReplicaPair pair = new ReplicaPair(level, FIRST_SEED, Profile.LOCKS);
     pair.raise(level);
     for (int i = 0; i < LEASES_DUE_TOGETHER; i++) {
       Command grant = new Command.LeaseGrant(1_000, i, List.of());

@@ -1,6 +1,7 @@
 package io.lockstep.system.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.Level;
@@ -20,8 +21,8 @@ import java.util.List;
 import org.awaitility.Awaitility;
 
 /**
- * Three members under load, each of which runs a release or this version. Clients write, count,
- * wait for locks, repeat requests and watch; one holds a lease all the time.
+ * Three members under load, each of which runs the last release or this version. Clients write,
+ * count, wait for locks, repeat requests and watch; one holds a lease all the time.
  */
 final class MixedCluster implements AutoCloseable {
   private static final int SNAPSHOT_ENTRIES = 400;
@@ -37,24 +38,16 @@ final class MixedCluster implements AutoCloseable {
   private static final int ANSWERS = 50;
 
   final LocalCluster local;
-  private final Release release;
   private final FaultClients clients;
   private final HttpLockHolder holder;
   private final Recurring renewals;
   private int uses;
 
-  private MixedCluster(LocalCluster local, Release release) throws IOException {
+  private MixedCluster(LocalCluster local) throws IOException {
     this.local = local;
-    this.release = release;
     for (TestNodeProcess node : local.nodes) {
       node.argument("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES));
-      if (release.level >= Level.FIFTH) {
-        TeamTree.serveOn(node);
-      }
-      if (release.level >= Level.SIXTH) {
-        SixthLevelState.serveOn(node);
-      }
-      node.release(release).start();
+      SixthLevelState.serveOn(TeamTree.serveOn(node)).release(Release.LAST).start();
     }
     local.nodes.forEach(node -> node.awaitReady(PATIENCE));
     clients = new FaultClients(() -> local.nodes, "upgrade", 1);
@@ -70,11 +63,11 @@ final class MixedCluster implements AutoCloseable {
             });
   }
 
-  /** Starts three members of a release. */
-  static MixedCluster of(Release release, Path directory) throws IOException {
+  /** Starts three members of the last release. */
+  static MixedCluster of(Path directory) throws IOException {
     LocalCluster local = LocalCluster.of(3, directory);
     try {
-      return new MixedCluster(local, release);
+      return new MixedCluster(local);
     } catch (IOException | RuntimeException | Error failed) {
       local.close();
       throw failed;
@@ -111,7 +104,7 @@ final class MixedCluster implements AutoCloseable {
   }
 
   private void start(TestNodeProcess node, boolean byRelease) throws Exception {
-    node.release(byRelease ? release : null).start().awaitReady(PATIENCE);
+    node.release(byRelease ? Release.LAST : null).start().awaitReady(PATIENCE);
     clients.awaitAnswered(ANSWERS);
     awaitAgreement();
   }
@@ -122,7 +115,7 @@ final class MixedCluster implements AutoCloseable {
     for (int i = 0; i < arguments.length; i += 2) {
       joiner.argument(arguments[i], arguments[i + 1]);
     }
-    joiner.release(ofRelease ? release : null).start().awaitReady(PATIENCE);
+    joiner.release(ofRelease ? Release.LAST : null).start().awaitReady(PATIENCE);
     local.nodes.add(joiner);
     clients.awaitAnswered(ANSWERS);
     return joiner;
@@ -174,16 +167,30 @@ final class MixedCluster implements AutoCloseable {
             });
   }
 
-  /** Raises the level to the newest one, when all members have reported that they know it. */
-  void raiseLevel() {
-    TestNodeProcess leader = local.leader();
+  /** Waits until all members have reported that they support the newest level. */
+  void awaitRaisePossible() {
     Awaitility.await("all members know the newest level")
         .atMost(PATIENCE)
-        .until(() -> page(leader).numberOr("level_possible", -1) == Level.NEWEST);
+        .until(() -> page(local.leader()).numberOr("level_possible", -1) == Level.NEWEST);
+  }
+
+  /** Raises the level to the newest one. */
+  void raiseLevel() {
+    awaitRaisePossible();
+    TestNodeProcess leader = local.leader();
     Http.Answer raised = Http.send("POST", leader.uri("/v1/cluster:upgrade"), "", PATIENCE);
     assertEquals(Level.NEWEST, raised.number("level"), raised::toString);
     clients.awaitAnswered(ANSWERS);
     awaitAgreement();
+  }
+
+  /** The release exits and names the level. This version then starts on the same data. */
+  void assertReleaseDoesNotStartOn(TestNodeProcess node) throws Exception {
+    stop(node);
+    int status = node.release(Release.LAST).start().awaitExit(PATIENCE);
+    assertNotEquals(0, status, node::logTail);
+    assertTrue(node.logTail().contains("data is at level " + Level.NEWEST), node::logTail);
+    start(node, false);
   }
 
   /** Stops the load. Fails if a response was not allowed by the contract. */

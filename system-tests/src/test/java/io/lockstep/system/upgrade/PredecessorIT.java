@@ -15,8 +15,6 @@ import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.Group;
-import io.lockstep.testing.InGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +22,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members of release 0.4.0 go on running after their cluster was recovered or restored. */
-@InGroup(Group.OLDER_RELEASES)
+/** Members go on running after their cluster was recovered or restored. */
 class PredecessorIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String METRIC = "lockstep_predecessor_members";
@@ -38,7 +35,6 @@ class PredecessorIT {
     Path backup = directory.resolve("backup");
     try (LocalCluster old = LocalCluster.of(3, Files.createDirectory(directory.resolve("old")));
         LocalCluster next = LocalCluster.of(1, Files.createDirectory(directory.resolve("new")))) {
-      old.nodes.forEach(node -> node.release(Release.FOURTH));
       old.startAll();
       Kv.at(old.leader()).write("color", "blue");
       Http.download(old.leader().uri("/v1/backup"), backup, PATIENCE);
@@ -51,10 +47,8 @@ class PredecessorIT {
       String said =
           Launcher.run(0, "recover", survivor.data.toString(), "--id=n1", "--data=" + first.data);
       assertTrue(said.contains("still run: n2, n3. With n1, they are a majority"), said);
-      first.release(Release.FOURTH).start().awaitReady(PATIENCE);
-      assertEquals("blue", Kv.at(first).get("color?raw").body(), "the release reads the result");
-      first.kill9();
-      first.release(null).start().awaitReady(PATIENCE);
+      first.start().awaitReady(PATIENCE);
+      assertEquals("blue", Kv.at(first).get("color?raw").body());
       statusNamesTheSuccessor(first, stays);
       oldMemberRefusesAWriteForTheSuccessor(first, stays);
       clientNeverReturnsToThePredecessor(first, stays);
@@ -120,7 +114,7 @@ class PredecessorIT {
   private static void oldMemberRefusesAWriteForTheSuccessor(
       TestNodeProcess successor, TestNodeProcess old) {
     String key = "only-new?cluster=" + clusterOf(successor);
-    assertEquals("unknown-parameter", Kv.at(old).put(key, "x").text("code"));
+    assertEquals("cluster-mismatch", Kv.at(old).put(key, "x").text("code"));
     assertEquals(404, Kv.at(old).get("only-new").status());
     assertEquals(201, Kv.at(successor).put(key, "x").status());
   }

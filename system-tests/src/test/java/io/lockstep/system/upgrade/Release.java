@@ -18,7 +18,7 @@ import java.util.zip.GZIPInputStream;
 
 /**
  * The released versions, with their recorded files and their programs. The README next to the files
- * describes both. The groups of {@code .ci/run} use the programs of {@link #LAST} only.
+ * describes both. Tests run only the programs of {@link #LAST}; the others serve to record data.
  */
 public enum Release implements Launcher.Version {
   FIRST(Level.FIRST, "6d414a15"),
@@ -28,7 +28,8 @@ public enum Release implements Launcher.Version {
   FIFTH(Level.FIFTH, "ab1f26e2"),
   SIXTH(Level.SIXTH, "8aa4a68a"),
   SEVENTH(Level.SEVENTH, "eb28f70a"),
-  EIGHTH(Level.EIGHTH, "c08af5f2");
+  EIGHTH(Level.EIGHTH, "c08af5f2"),
+  NINTH(Level.NINTH, "6e693671");
 
   public static final Release LAST = values()[values().length - 1];
 
@@ -92,7 +93,7 @@ public enum Release implements Launcher.Version {
   }
 
   /** The content of the npm package. All runs share it, so do not change it. */
-  public Path nodeClient() {
+  Path nodeClient() {
     return ReleaseBuild.of(this, "node");
   }
 
@@ -102,22 +103,18 @@ public enum Release implements Launcher.Version {
   }
 
   /** Installs the command line as its package does, with the clients for Python and Go. */
-  public Path installClients(Path folder) throws IOException {
+  Path installClients(Path folder) throws IOException {
     Path home = folder.resolve("release");
     copy(checkout().resolve("bin/lockstep-cli"), home.resolve("bin/lockstep"));
     copy(clientLibraries(), home.resolve("lib/cli"));
     copy(checkout().resolve("clients/python/src"), home.resolve("python"));
-    if (level >= Level.FOURTH) {
-      copy(checkout().resolve("bin/include"), home.resolve("bin/include"));
-    }
-    if (level >= Level.SIXTH) {
-      copy(checkout().resolve("clients/go"), home.resolve("go"));
-    }
+    copy(checkout().resolve("bin/include"), home.resolve("bin/include"));
+    copy(checkout().resolve("clients/go"), home.resolve("go"));
     return home;
   }
 
   /** Copies a file, or a folder with its content. */
-  public static void copy(Path source, Path target) throws IOException {
+  private static void copy(Path source, Path target) throws IOException {
     Files.createDirectories(target.getParent());
     try (Stream<Path> files = Files.walk(source)) {
       for (Path file : files.toList()) {

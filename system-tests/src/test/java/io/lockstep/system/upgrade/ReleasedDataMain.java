@@ -62,10 +62,11 @@ public final class ReleasedDataMain {
       main.write(journal, "stopped");
       main.write(journal, "killed");
     }
-    main.compress();
+    compress(main.out);
   }
 
-  private void compress() throws IOException {
+  /** Replaces the backups and the responses in a folder by their gzip files. */
+  static void compress(Path out) throws IOException {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(out, "*.{backup,txt}")) {
       for (Path file : files) {
         try (OutputStream gzip =
@@ -93,13 +94,15 @@ public final class ReleasedDataMain {
       Team first;
       try (ServerSocket observer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         addObserver(client, observer.getLocalPort());
-        first = writeEveryState(client, "a-", reads);
+        first = writeEveryState(Release.LAST, client, "a-", reads);
         long middle = writeUntilSnapshot(client, data.resolve("snapshots"));
         past.add("/v1/kv/?prefix&limit=1000&at_revision=" + middle);
         client.expect(200, "DELETE", "/v1/cluster/members/n2", "");
       }
-      credentials = new Credentials(root, List.of(first, writeEveryState(client, "b-", reads)));
-      addSharedReads(reads, past);
+      credentials =
+          new Credentials(root, List.of(first, writeEveryState(Release.LAST, client, "b-", reads)));
+      reads.addAll(sharedReads());
+      past.addAll(readsOfThePast());
       if (!Files.exists(backup)) {
         client.saveBackup(backup);
       }
@@ -116,11 +119,11 @@ public final class ReleasedDataMain {
   }
 
   /** Adds the targets that read the state to {@code reads}. */
-  private static Team writeEveryState(Client client, String prefix, List<String> reads) {
+  static Team writeEveryState(Release release, Client client, String prefix, List<String> reads) {
     reads.addAll(new EveryState(client, prefix).write());
     Team team = Team.create(client, prefix);
     reads.addAll(team.reads());
-    LevelState.of(Release.LAST, client, team).forEach(state -> reads.addAll(state.write()));
+    LevelState.of(release, client, team).forEach(state -> reads.addAll(state.write()));
     return team;
   }
 
@@ -147,7 +150,9 @@ public final class ReleasedDataMain {
     throw new IllegalStateException("no snapshot in " + snapshots);
   }
 
-  private static void addSharedReads(List<String> reads, List<String> past) {
+  /** The reads that cover all prefixes. */
+  static List<String> sharedReads() {
+    List<String> reads = new ArrayList<>();
     reads.add("/v1/cluster/limits");
     reads.add("/v1/auth");
     reads.add("/v1/users");
@@ -156,12 +161,17 @@ public final class ReleasedDataMain {
     reads.add("/v1/kv/?keys&limit=1000");
     reads.add("/v1/leases?limit=1000");
     reads.add("/v1/leases?label=host");
-    // A restored node signs with a new key.
-    past.add("/.well-known/jwks.json");
+    KINDS.forEach(kind -> reads.add("/v1/watch/?prefix&initial&kind=" + kind));
+    return reads;
+  }
+
+  /** A restored node has no history, and signs with a new key. */
+  private static List<String> readsOfThePast() {
+    List<String> reads = new ArrayList<>(List.of("/.well-known/jwks.json"));
     for (String kind : KINDS) {
-      reads.add("/v1/watch/?prefix&initial&kind=" + kind);
-      past.add("/v1/watch/?prefix&from=" + (FIRST_REVISION + 1) + "&kind=" + kind);
+      reads.add("/v1/watch/?prefix&from=" + (FIRST_REVISION + 1) + "&kind=" + kind);
     }
+    return reads;
   }
 
   private void restore(Path backup, Path directory) throws IOException, InterruptedException {
@@ -187,13 +197,8 @@ public final class ReleasedDataMain {
     credentials.write(out.resolve(name + ".json"));
     try (Node node = new Node(journal, data)) {
       Client client = node.client.with(credentials.administrator());
-      for (String prefix : List.of("a-", "b-")) {
-        // The waiter that was connected to the previous process is removed shortly after the start.
-        String lock = "/v1/locks/" + prefix + "exclusive";
-        Awaitility.await()
-            .atMost(PATIENCE)
-            .until(() -> client.send("GET", lock, "").json().get("queue_length").asInt() < 3);
-      }
+      EveryState.awaitEndOfConnectedWaiter(client, "a-");
+      EveryState.awaitEndOfConnectedWaiter(client, "b-");
       RecordedReads.record(client, targets, out.resolve(name + ".txt"));
     }
   }

@@ -24,14 +24,24 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReleasedHashTest {
   private static final Map<Release, Long> HASHES =
       Map.of(
-          Release.FIRST, 2111502165655546296L,
-          Release.SECOND, -7143383324527502560L,
-          Release.THIRD, -217185156092624379L,
-          Release.FOURTH, 2097451246095827020L,
-          Release.FIFTH, 2485696873755274999L,
-          Release.SIXTH, -1302943915533941884L,
-          Release.SEVENTH, 1365593057268524576L,
-          Release.EIGHTH, -1629562815363601839L);
+          Release.FIRST,
+          2111502165655546296L,
+          Release.SECOND,
+          -7143383324527502560L,
+          Release.THIRD,
+          -217185156092624379L,
+          Release.FOURTH,
+          2097451246095827020L,
+          Release.FIFTH,
+          2485696873755274999L,
+          Release.SIXTH,
+          -1302943915533941884L,
+          Release.SEVENTH,
+          1365593057268524576L,
+          Release.EIGHTH,
+          -1629562815363601839L,
+          Release.NINTH,
+          0L);
 
   @TempDir private Path directory;
 
@@ -45,14 +55,7 @@ class ReleasedHashTest {
   @ParameterizedTest
   @EnumSource
   void backupHasThatHashInTheLastRelease(Release release) throws IOException {
-    assertHash(release, ReleasedReplicas.of(Release.LAST));
-  }
-
-  @InGroup(Group.OLDER_RELEASES)
-  @ParameterizedTest
-  @EnumSource
-  void backupHasThatHashInItsOwnRelease(Release release) throws IOException {
-    assertHash(release, ReleasedReplicas.of(release));
+    assertHash(release, ReleasedReplicas.create());
   }
 
   private void assertHash(Release release, Replica replica) throws IOException {

@@ -19,16 +19,16 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/** Creates replicas that run the state machine of a release in this JVM. */
+/** Creates replicas that run the state machine of the last release in this JVM. */
 final class ReleasedReplicas {
   private static final String REPLICA = "io.lockstep.system.upgrade.ReleasedReplica";
   private static final Map<Release, Class<?>> TYPES = new ConcurrentHashMap<>();
 
   private ReleasedReplicas() {}
 
-  static Replica of(Release release) {
+  static Replica create() {
     try {
-      Class<?> type = TYPES.computeIfAbsent(release, ReleasedReplicas::compile);
+      Class<?> type = TYPES.computeIfAbsent(Release.LAST, ReleasedReplicas::compile);
       return (Replica) type.getConstructor().newInstance();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);

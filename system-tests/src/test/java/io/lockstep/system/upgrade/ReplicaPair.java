@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies one random log to a replica of this version and to another replica, and fails if their
- * results, state hashes or snapshots differ.
+ * Applies one random log to a replica of this version and to one of the last release, and fails if
+ * their results, state hashes or snapshots differ.
  */
 final class ReplicaPair {
   private static final int ENTRIES_PER_MEMBERSHIP = 50;
@@ -44,8 +44,8 @@ final class ReplicaPair {
   private long now;
 
   /** The random entries include all commands and guards of the level. */
-  ReplicaPair(Release program, int level, long seed, Profile profile) {
-    other = ReleasedReplicas.of(program);
+  ReplicaPair(int level, long seed, Profile profile) {
+    other = ReleasedReplicas.create();
     commands = new CommandGenerator(seed, profile);
     if (level >= Level.THIRD) {
       commands.withAllGuards();

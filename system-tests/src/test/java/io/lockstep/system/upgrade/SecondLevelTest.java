@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class SecondLevelTest extends LevelComparison {
+class SecondLevelTest {
   static final List<Profile> PROFILES = List.of(Profile.EVERYTHING, Profile.CLIENTS, Profile.LOCKS);
 
   private static final long FIRST_SEED = Long.getLong("level.seed", 1);
@@ -40,7 +40,7 @@ class SecondLevelTest extends LevelComparison {
   void randomLogsHaveTheSameResultsAsInTheSecondRelease(Profile profile) throws IOException {
     Set<String> results = new TreeSet<>();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      ReplicaPair pair = new ReplicaPair(program(), Level.SECOND, seed, profile);
+      ReplicaPair pair = new ReplicaPair(Level.SECOND, seed, profile);
       RandomUsers users = new RandomUsers(seed);
       run(pair, users, ENTRIES_AT_FIRST_LEVEL);
       pair.raise(Level.SECOND);

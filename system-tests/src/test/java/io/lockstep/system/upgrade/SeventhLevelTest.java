@@ -46,7 +46,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** As {@link SixthLevelTest}, for the seventh release and level. */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class SeventhLevelTest extends LevelComparison {
+class SeventhLevelTest {
   private static final String WIDE = "7@\u6771\u4eac";
   private static final long DAY_MILLIS = 86_400_000;
   private static final int QUOTA_BYTES = 256 << 10;
@@ -76,13 +76,13 @@ class SeventhLevelTest extends LevelComparison {
   }
 
   private void compare(Profile profile, String... needed) throws IOException {
-    Set<String> results = LogsWithQuotas.compareRandomLogs(program(), Level.SEVENTH, profile);
+    Set<String> results = LogsWithQuotas.compareRandomLogs(Level.SEVENTH, profile);
     assertTrue(results.containsAll(List.of(needed)), results::toString);
   }
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheSeventhRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.SEVENTH);
+    LogsWithQuotas.compareExpiryOfManyLeases(Level.SEVENTH);
   }
 
   @Test
@@ -229,8 +229,7 @@ class SeventhLevelTest extends LevelComparison {
   }
 
   private ReplicaPair pairAtSeventhLevel() throws IOException {
-    ReplicaPair pair =
-        new ReplicaPair(program(), Level.SEVENTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
+    ReplicaPair pair = new ReplicaPair(Level.SEVENTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
     pair.raise(Level.SEVENTH);
     return pair;
   }

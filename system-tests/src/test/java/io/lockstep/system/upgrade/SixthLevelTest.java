@@ -41,7 +41,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** As {@link FifthLevelTest}, for the sixth release and level. */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class SixthLevelTest extends LevelComparison {
+class SixthLevelTest {
   @Test
   void commandsOfShardsHaveTheSameResultAsInTheSixthRelease() throws IOException {
     compare(Profile.EVERYTHING.withShards(), "Forbidden", "GroupJoined", "ShardsGivenBack");
@@ -58,13 +58,13 @@ class SixthLevelTest extends LevelComparison {
   }
 
   private void compare(Profile profile, String... needed) throws IOException {
-    Set<String> results = LogsWithQuotas.compareRandomLogs(program(), Level.SIXTH, profile);
+    Set<String> results = LogsWithQuotas.compareRandomLogs(Level.SIXTH, profile);
     assertTrue(results.containsAll(List.of(needed)), results::toString);
   }
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheSixthRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.SIXTH);
+    LogsWithQuotas.compareExpiryOfManyLeases(Level.SIXTH);
   }
 
   @Test
@@ -141,8 +141,7 @@ class SixthLevelTest extends LevelComparison {
   }
 
   private ReplicaPair pairAtSixthLevel() throws IOException {
-    ReplicaPair pair =
-        new ReplicaPair(program(), Level.SIXTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
+    ReplicaPair pair = new ReplicaPair(Level.SIXTH, LogsWithQuotas.FIRST_SEED, Profile.LOCKS);
     pair.raise(Level.SIXTH);
     return pair;
   }

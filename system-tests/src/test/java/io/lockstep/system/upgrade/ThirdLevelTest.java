@@ -23,13 +23,13 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @InGroup(Group.UPGRADE)
-class ThirdLevelTest extends LevelComparison {
+class ThirdLevelTest {
   static final List<Profile> PROFILES = List.of(Profile.EVERYTHING, Profile.CLIENTS, Profile.LOCKS);
 
   @ParameterizedTest
   @FieldSource("PROFILES")
   void randomLogsHaveTheSameResultsAsInTheThirdRelease(Profile profile) throws IOException {
-    Set<String> results = LogsWithQuotas.compareRandomLogs(program(), Level.THIRD, profile);
+    Set<String> results = LogsWithQuotas.compareRandomLogs(Level.THIRD, profile);
     List<String> needed =
         List.of("Forbidden", "OutOfBounds", "QuotaReached", "RequestSuperseded", "Reverted");
     assertTrue(results.containsAll(needed), results::toString);
@@ -37,6 +37,6 @@ class ThirdLevelTest extends LevelComparison {
 
   @Test
   void manyLeasesExpireInTheSameStepsAsInTheThirdRelease() throws IOException {
-    LogsWithQuotas.compareExpiryOfManyLeases(program(), Level.THIRD);
+    LogsWithQuotas.compareExpiryOfManyLeases(Level.THIRD);
   }
 }

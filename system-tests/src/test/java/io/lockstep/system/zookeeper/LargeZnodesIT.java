@@ -1,21 +1,12 @@
 package io.lockstep.system.zookeeper;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.clients.cli.CliRun;
-import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
-import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.system.upgrade.Release;
-import io.lockstep.testing.Group;
-import io.lockstep.testing.InGroup;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.Test;
@@ -54,46 +45,6 @@ class LargeZnodesIT {
       cluster.awaitEqualHashes();
       assertRead(laggard);
     }
-  }
-
-  @InGroup(Group.OLDER_RELEASES)
-  @Test
-  @Timeout(900)
-  void directoryThatExhaustedTheHeapOfTheSixthReleaseOpens(@TempDir Path folder) throws Exception {
-    try (LocalCluster cluster = LocalCluster.of(1, folder).withZooKeeper()) {
-      TestNodeProcess node =
-          configure(cluster.nodes.getFirst()).release(LargeZnodesIT::sixthRelease);
-      cluster.startAll();
-      // That release is ready a moment before it has raised its level.
-      Program.until(
-          "the level",
-          () -> Http.get(node.uri("/v1/cluster"), Program.BOUND).json().get("level").asInt() > 1);
-      assertThrows(IOException.class, () -> write(node, 0, 10 * NODES));
-      node.awaitExit(Program.BOUND);
-      assertTrue(node.logText().contains("OutOfMemoryError"), node::logTail);
-      Files.delete(node.log);
-
-      node.release(null).start().awaitReady(Program.BOUND);
-
-      write(node, NODES, 2 * NODES);
-      assertRead(node);
-    }
-  }
-
-  /** The release with the heap and the collector that its launcher sets. */
-  private static ProcessBuilder sixthRelease(List<String> arguments) {
-    ProcessBuilder process = Release.SIXTH.command(arguments);
-    List<String> command = new ArrayList<>(process.command());
-    command.addAll(
-        command.indexOf("-cp"),
-        List.of(
-            "-Xms1g",
-            "-Xmx1g",
-            "-Xmn32m",
-            "-XX:+UseG1GC",
-            "-XX:G1HeapRegionSize=4m",
-            "-XX:+ExitOnOutOfMemoryError"));
-    return process.command(command);
   }
 
   private static TestNodeProcess configure(TestNodeProcess node) {
