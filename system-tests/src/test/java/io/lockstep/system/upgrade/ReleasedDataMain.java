@@ -31,6 +31,9 @@ public final class ReleasedDataMain {
   /** Small enough that the second round of writes is in the log only. */
   private static final int SNAPSHOT_ENTRIES = 400;
 
+  /** The quota sets the size of the table of jobs, which must drop none of them. */
+  private static final int QUOTA_MEBIBYTES = 256;
+
   private static final List<String> KINDS =
       List.of(
           "key",
@@ -223,7 +226,7 @@ public final class ReleasedDataMain {
               .argument("--client-url", CLIENT_URL)
               .argument("--zone", ZONE)
               .argument("--journal", journal)
-              .argument("--quota-mib", "64")
+              .argument("--quota-mib", Integer.toString(QUOTA_MEBIBYTES))
               .argument("--snapshot-entries", Long.toString(SNAPSHOT_ENTRIES))
               .start(ProcessBuilder.Redirect.INHERIT);
       this.client = new Client(clientPort, node.zookeeperPort());

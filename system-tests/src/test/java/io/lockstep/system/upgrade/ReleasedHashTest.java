@@ -24,24 +24,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReleasedHashTest {
   private static final Map<Release, Long> HASHES =
       Map.of(
-          Release.FIRST,
-          2111502165655546296L,
-          Release.SECOND,
-          -7143383324527502560L,
-          Release.THIRD,
-          -217185156092624379L,
-          Release.FOURTH,
-          2097451246095827020L,
-          Release.FIFTH,
-          2485696873755274999L,
-          Release.SIXTH,
-          -1302943915533941884L,
-          Release.SEVENTH,
-          1365593057268524576L,
-          Release.EIGHTH,
-          -1629562815363601839L,
-          Release.NINTH,
-          0L);
+          Release.FIRST, 2111502165655546296L,
+          Release.SECOND, -7143383324527502560L,
+          Release.THIRD, -217185156092624379L,
+          Release.FOURTH, 2097451246095827020L,
+          Release.FIFTH, 2485696873755274999L,
+          Release.SIXTH, -1302943915533941884L,
+          Release.SEVENTH, 1365593057268524576L,
+          Release.EIGHTH, -1629562815363601839L,
+          Release.NINTH, 7027312663588755261L);
 
   @TempDir private Path directory;
 
