@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -33,6 +34,10 @@ final class RecordedReads {
           "remaining_wait_ms",
           "starts_in_ms",
           "waits_ms");
+
+  /** Fields that count the shards which have stayed long in a state, with that state. */
+  private static final Map<String, String> AGED_SHARDS =
+      Map.of("long_reserved", "reserved", "overdue", "moving");
 
   /** How much these times may differ from the recorded ones. */
   private static final long TOLERANCE_MILLIS = 600_000;
@@ -126,6 +131,7 @@ final class RecordedReads {
   private static boolean holds(JsonNode now, JsonNode before) {
     if (before.isObject()) {
       return before.properties().stream()
+          .filter(field -> !hasAged(now, field.getKey()))
           .allMatch(field -> holds(field.getKey(), now.path(field.getKey()), field.getValue()));
     }
     if (before.isArray()) {
@@ -143,6 +149,12 @@ final class RecordedReads {
       return now.isTextual(); // It shows the clock of the node.
     }
     return TIMES.contains(field) ? near(now, before) : holds(now, before);
+  }
+
+  /** Whether the field counts all shards of a state, as it does once they have been in it long. */
+  private static boolean hasAged(JsonNode now, String field) {
+    String state = AGED_SHARDS.get(field);
+    return state != null && now.has(state) && now.get(state).equals(now.get(field));
   }
 
   private static boolean near(JsonNode now, JsonNode before) {
