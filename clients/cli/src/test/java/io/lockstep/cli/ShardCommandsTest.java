@@ -105,6 +105,7 @@ class ShardCommandsTest {
   void statusWarnsAboutAGroupAndStillSucceeds() {
     String cluster =
         "{'node':'n1','leader':'n1','term':1,'revision':1,'oldest_revision':1,"
+            + "'level':10,'level_possible':10,"
             + "'state':{'keys':0,'leases':0,'locks_held':0,'used_bytes':0}}";
 
     String said =

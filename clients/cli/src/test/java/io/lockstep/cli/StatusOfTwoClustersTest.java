@@ -27,6 +27,7 @@ class StatusOfTwoClustersTest {
   private static final String VIEW =
       """
       {"node":"n1","leader":"n1","term":1,"revision":1,"oldest_revision":1,"warnings":[],
+       "level":10,"level_possible":10,
        "state":{"keys":0,"leases":0,"locks_held":0,"used_bytes":0},
        "members":[{"id":"n2","role":"observer","connected":false}]}
       """;
