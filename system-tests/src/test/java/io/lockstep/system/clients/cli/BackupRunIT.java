@@ -36,7 +36,6 @@ class BackupRunIT {
   static void start() throws IOException {
     cluster = LocalCluster.started(1, Files.createDirectory(home.resolve("cluster")));
     node = cluster.nodes.getFirst();
-    Job.until("the backups in the status", () -> admin("status", "-o=json").json().has("backups"));
     admin("role", "put", "backup", "--allow=backup:read").ok();
     admin("role", "put", "team", "--allow=once:write,admin:*", "--allow=lease:write,admin").ok();
     for (String user : List.of("backup", "team", "root")) {

@@ -47,7 +47,6 @@ class BackupSchedulersIT {
     try (LocalCluster cluster =
         LocalCluster.started(3, Files.createDirectory(shared.resolve("old")))) {
       endpoints = cluster.nodes.stream().map(node -> node.uri("").toString()).collect(joining(","));
-      Job.until("the backups in the status", () -> status().has("backups"));
       assertTrue(CliRun.of(endpoints, "status").ok().contains("Backup   no schedule"));
       assertFalse(status().get("warnings").toString().contains("backup"));
       try (Job first = scheduler("first");
