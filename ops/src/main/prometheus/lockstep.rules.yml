@@ -103,7 +103,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Large writes to {{ $labels.job }} wait, because a member is short of memory"
+          summary: "Large writes to {{ $labels.job }} wait, because the leader is short of memory"
           runbook: docs/how-to/respond-to-alerts.md#lockstepwritesheldback
 
       - alert: LockstepStateDiverged

@@ -134,6 +134,7 @@ public record EtcdError(int code, String message, int status) {
       case TOO_LARGE -> new EtcdError(INVALID_ARGUMENT, TOO_LARGE.message(), 413);
       case SHUTTING_DOWN -> new EtcdError(UNAVAILABLE, "etcdserver: server stopped");
       case DIVERGED -> new EtcdError(UNAVAILABLE, "etcdserver: unhealthy cluster");
+      case BEHIND -> of(Problems.of(refusal));
       case NOT_CONFIRMED, NOT_REACHED -> TIMED_OUT;
     };
   }

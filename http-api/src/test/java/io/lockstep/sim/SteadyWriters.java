@@ -1,5 +1,7 @@
 package io.lockstep.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
@@ -58,6 +60,22 @@ public final class SteadyWriters {
       writers.add(writer);
       system.simulation.after(system.chance.below(10 * ScriptedSystem.MILLI), writer::put);
     }
+  }
+
+  /** Makes the state larger by this many values of 1 MiB. */
+  public void store(int mebibytes) {
+    Bytes value = Bytes.wrap(new byte[1 << 20]);
+    for (int i = 0; i < mebibytes; i++) {
+      List<SubmissionResult> answers = new ArrayList<>();
+      system.submit(0, putOf(Bytes.utf8("stored/" + i), value, ""), TIMEOUT, answers::add);
+      system.script.runUntil(() -> !answers.isEmpty(), 2 * TIMEOUT);
+      assertEquals(Outcome.OK, outcomeOf(answers.getFirst()));
+    }
+  }
+
+  private static Command putOf(Bytes key, Bytes value, String id) {
+    return new Command.Put(
+        key, value, id, new LeaseBinding.Detach(), new KeyCondition.Always(), List.of(), false);
   }
 
   /** Sets whether the state grows with each put. */
@@ -123,16 +141,7 @@ public final class SteadyWriters {
     void put() {
       if (!stopped) {
         String id = "put/" + ++sent;
-        Command put =
-            new Command.Put(
-                KEY,
-                value,
-                id,
-                new LeaseBinding.Detach(),
-                new KeyCondition.Always(),
-                List.of(),
-                false);
-        system.submit(node, put, TIMEOUT, answer -> ended(id, outcomeOf(answer)));
+        system.submit(node, putOf(KEY, value, id), TIMEOUT, answer -> ended(id, outcomeOf(answer)));
       }
     }
 

@@ -8,7 +8,6 @@ public enum TransferCause {
   REMOVED("this node is no longer a voter"),
   DISK_FULL("this node's disk is full"),
   DISK_SLOW("this node's disk is slow"),
-  MEMORY("this node is short of memory for its snapshot"),
   PAUSED("this process was paused for longer than an election timeout"),
   DIVERGED("this node's state differs from that of a majority");
 

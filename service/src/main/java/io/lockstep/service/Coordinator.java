@@ -313,6 +313,11 @@ public final class Coordinator {
     return view().isUnloaded();
   }
 
+  /** Whether this follower is so far behind that it refuses reads instead of waiting. */
+  public boolean isBehind() {
+    return parts.raft().isBehind();
+  }
+
   /** Whether the cluster is new, and this node is about to apply its level and quota. */
   public boolean isSettingUp() {
     return housekeeping.isSettingUp();

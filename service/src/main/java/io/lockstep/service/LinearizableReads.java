@@ -72,6 +72,10 @@ final class LinearizableReads {
   }
 
   void read(long deadlineNanos, ReadCallback callback) {
+    if (raft.isBehind()) {
+      callback.refused(RequestRefusal.BEHIND);
+      return;
+    }
     if (outstanding.incrementAndGet() > readsMax) {
       outstanding.decrementAndGet();
       callback.refused(RequestRefusal.OVERLOADED);
@@ -213,13 +217,19 @@ final class LinearizableReads {
     return outstanding.get() == 0 || !swept.compareAndSet(false, true);
   }
 
-  /** Refuses the reads whose deadline has passed. Returns whether other reads still wait. */
+  /**
+   * Refuses the reads whose deadline has passed, or all if this node has fallen behind. Returns
+   * whether other reads still wait.
+   */
   private boolean expire(@Nullable Read first, long nowNanos) {
     RequestRefusal refusal =
         raft.status().leader() == null ? RequestRefusal.NO_LEADER : RequestRefusal.NOT_CONFIRMED;
+    boolean isBehind = raft.isBehind();
     boolean othersWait = false;
     for (Read read = first; read != null; read = read.next) {
-      if (nowNanos - read.deadlineNanos >= 0) {
+      if (isBehind) {
+        finish(read, RequestRefusal.BEHIND);
+      } else if (nowNanos - read.deadlineNanos >= 0) {
         finish(read, refusal);
       }
       othersWait |= !read.done.get();

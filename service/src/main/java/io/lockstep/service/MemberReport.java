@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param predecessorMembers the members of a replaced cluster that try to connect to it
  * @param clients null while it starts or stops
  * @param files null if its limit on open files suffices
- * @param heapBytes the maximum size of its heap; 0 if unknown
+ * @param heapBytes the maximum size of its heap; 0 if unknown. A leader of version 0.9.0 reads it
  */
 public record MemberReport(
     int levelMax,

@@ -2,16 +2,14 @@ package io.lockstep.service;
 
 import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.raft.NodeId;
-import io.lockstep.raft.RaftStatus;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Keeps writes out of the log while the leader, or a voter that the majority needs, is short of
- * memory for its snapshot (ADR 43). A write must wait before it enters the log: after that, it
- * would delay the renewals behind it. Thread-safe, except {@link #check}.
+ * Keeps writes out of the log while the leader is short of memory for its snapshot (ADR 52). A
+ * write must wait before it enters the log: after that, it would delay the renewals behind it.
+ * Thread-safe, except {@link #check}.
  */
 final class MemoryPressure {
   /** Small writes go on at this rate, because some clients renew their locks with writes. */
@@ -85,27 +83,7 @@ final class MemoryPressure {
   }
 
   private boolean isHigh() {
-    RaftStatus status = parts.raft().status();
-    NodeId leader = status.leader();
-    return (leader != null && isShortOfMemory(leader))
-        || shortageBlocksMajority(status.membership().voters())
-        || shortageBlocksMajority(status.membership().outgoing());
-  }
-
-  private boolean shortageBlocksMajority(List<NodeId> voters) {
-    for (NodeId voter : voters) {
-      if (isShortOfMemory(voter)) {
-        return voters.stream().filter(this::isHealthy).count() <= voters.size() / 2;
-      }
-    }
-    return false;
-  }
-
-  private boolean isShortOfMemory(NodeId member) {
-    return reports.strainOf(member) == SnapshotStrain.SHORT_OF_MEMORY;
-  }
-
-  private boolean isHealthy(NodeId member) {
-    return reports.strainOf(member) == SnapshotStrain.NONE;
+    NodeId leader = parts.raft().status().leader();
+    return leader != null && reports.strainOf(leader) == SnapshotStrain.SHORT_OF_MEMORY;
   }
 }

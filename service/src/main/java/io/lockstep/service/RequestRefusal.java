@@ -5,7 +5,7 @@ public enum RequestRefusal {
   /** No leader accepted the request before its deadline, or no leader was known. */
   NO_LEADER,
   /**
-   * A limit on outstanding requests is reached, the leader's commits have stalled, or a member is
+   * A limit on outstanding requests is reached, the leader's commits have stalled, or the leader is
    * short of memory for a snapshot.
    */
   OVERLOADED,
@@ -17,6 +17,8 @@ public enum RequestRefusal {
   SHUTTING_DOWN,
   /** This node's state differs from that of the other voters, or no state has a majority. */
   DIVERGED,
+  /** For reads only. This follower has fallen seconds behind its leader. */
+  BEHIND,
   /** For reads only. No majority confirmed by the deadline that the state is current. */
   NOT_CONFIRMED,
   /**

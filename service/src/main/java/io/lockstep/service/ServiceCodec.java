@@ -155,6 +155,7 @@ final class ServiceCodec {
       case NOT_REACHED -> 5;
       case DIVERGED -> 6;
       case TOO_LARGE -> 7;
+      case BEHIND -> 8;
     };
   }
 
@@ -168,6 +169,7 @@ final class ServiceCodec {
       case 5 -> RequestRefusal.NOT_REACHED;
       case 6 -> RequestRefusal.DIVERGED;
       case 7 -> RequestRefusal.TOO_LARGE;
+      case 8 -> RequestRefusal.BEHIND;
       default -> throw new Malformed("unknown refusal code " + code);
     };
   }

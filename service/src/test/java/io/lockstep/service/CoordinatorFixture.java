@@ -65,7 +65,7 @@ final class CoordinatorFixture {
   final Coordinator coordinator;
   Room room = Room.AMPLE;
   boolean shortOfMemory;
-  long heapBytes = 100;
+  boolean behind;
   LevelSupport levelSupport = LevelSupport.FRESH;
   long forceNanos;
   long term = 1;
@@ -172,7 +172,7 @@ final class CoordinatorFixture {
                     "",
                     ClientPorts.NONE,
                     null,
-                    () -> heapBytes,
+                    () -> 100,
                     () -> levelSupport),
                 new IdRules()),
             options);
@@ -392,6 +392,11 @@ final class CoordinatorFixture {
     @Override
     public Room room() {
       return room;
+    }
+
+    @Override
+    public boolean isBehind() {
+      return behind;
     }
 
     @Override

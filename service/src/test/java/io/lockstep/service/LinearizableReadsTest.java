@@ -32,6 +32,16 @@ class LinearizableReadsTest {
   }
 
   @Test
+  void nodeThatFallsBehindRefusesWaitingReadsAndNewOnesAtOnce() {
+    List<ReadAnswers> waiting = List.of(node.read(60_000), node.read(60_000));
+    node.behind = true;
+    assertEquals(List.of(RequestRefusal.BEHIND), node.read(60_000).refused);
+    node.time.advance(100);
+    waiting.forEach(answers -> assertEquals(List.of(RequestRefusal.BEHIND), answers.refused));
+    assertEquals(0, node.coordinator.openRequests().reads());
+  }
+
+  @Test
   void failedRoundIsFollowedByANewOne() {
     ReadAnswers answers = node.read(5_000);
     node.reads.get(0).failed(new Outcome.NotLeader(null));

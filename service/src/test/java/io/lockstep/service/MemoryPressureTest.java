@@ -16,7 +16,6 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestPriority;
-import io.lockstep.raft.Learner;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
@@ -32,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Writes stay out of the log while a needed member is short of memory for its snapshot. */
+/** Writes stay out of the log while the leader is short of memory for its snapshot. */
 class MemoryPressureTest {
   private static final Command LARGE = putOf(400_000);
   private static final SubmissionResult REFUSED =
@@ -164,32 +163,29 @@ class MemoryPressureTest {
   }
 
   @Test
-  void writesWaitForANeededFollowerWhichReportsEachChangeAtOnce() {
+  void writesWaitForAnotherLeaderWhichReportsEachChangeAtOnce() {
     node.membership = THREE;
+    node.leader = THIRD;
     List<MemberReport> reports = reportsOfFollower(true, false, true, false);
     assertEquals(3, reports.size());
     arrive(reports.get(1));
     submit(1, LARGE);
     node.time.advance(1_000);
-    assertEquals(List.of(), proposed());
+    assertEquals(List.of(), node.forwards());
 
     arrive(reports.get(2));
     node.time.advance(20);
-    assertEquals(List.of(LARGE), proposed());
+    assertEquals(1, node.forwards().size());
   }
 
   @Test
-  void memberThatFallsSilentOrIsFarBehindStopsNoWrites() {
+  void shortageEndsWhenTheReportsOfTheLeaderStop() {
     node.membership = THREE;
+    node.leader = THIRD;
     arrive(reportsOfFollower(true, true).getFirst());
     submit(1, LARGE);
     node.time.advance(5_020);
-    assertEquals(List.of(LARGE), proposed());
-    node.commit();
-
-    arrive(reportsOfFollower(false, true).getFirst());
-    submit(1, LARGE);
-    assertEquals(List.of(LARGE), proposed());
+    assertEquals(1, node.forwards().size());
   }
 
   /**
@@ -216,33 +212,15 @@ class MemoryPressureTest {
 
   @ParameterizedTest
   @CsvSource({
-    // The states, the leader, the voters, the outgoing voters. Further members are observers.
-    "fffS,  n1, 123,   '',  false",
-    "ff-S,  n1, 123,   '',  false",
-    "fS,    n1, 1,     '',  false",
-    "ffS,   n1, 123,   '',  false",
-    "ffS,   n2, 123,   '',  false",
-    "Sff,   n2, 123,   '',  false",
-    "fffSS, n1, 12345, '',  false",
-    "ff-,   n1, 123,   '',  false",
-    "Sff,   n1, 123,   '',  true",
-    "fSf,   n2, 123,   '',  true",
-    "fSS,   n1, 123,   '',  true",
-    "SfS,   n2, 123,   '',  true",
-    "f-Sf,  n1, 123,   '',  true",
-    "fbS,   n1, 123,   '',  true",
-    "ff-SS, n1, 12345, '',  true",
-    "ffSf,  n1, 124,   123, false",
-    "f-Sff, n1, 145,   123, true",
+    "Sff, n1, true",
+    "fSf, n2, true",
+    "Sff, n2, false",
+    "ffS, n1, false",
+    "fSS, n1, false",
+    "f-S, n1, false",
   })
-  void writesWaitOnlyForTheLeaderOrForTheMajority(
-      String states, String leader, String voters, String outgoing, boolean waits) {
-    List<Learner> observers =
-        ids("12345".substring(0, states.length()).replaceAll("[" + voters + outgoing + "]", ""))
-            .stream()
-            .map(id -> new Learner(id, true, null))
-            .toList();
-    node.membership = new Membership(ids(voters), ids(outgoing), observers, List.of());
+  void writesWaitOnlyForTheLeader(String states, String leader, boolean waits) {
+    node.membership = THREE;
     node.leader = new NodeId(leader);
     setMembers(states);
     submit(1, LARGE);
@@ -250,9 +228,8 @@ class MemoryPressureTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"Sbfff, n3 MEMORY", "SDfff, n3 MEMORY", "DSfff, n3 DISK_FULL"})
-  void sickLeaderTransfersToAHealthyVoterAfterASecond(String states, String transfer) {
-    node.heapBytes = 80;
+  @ValueSource(strings = {"Dbfff", "DDfff", "DSfff"})
+  void leaderWithAFullDiskTransfersToAHealthyVoterAfterASecond(String states) {
     node.membership = new Membership(ids("12345"));
     node.coordinator.start();
     node.time.advance(3_000);
@@ -260,42 +237,29 @@ class MemoryPressureTest {
     node.time.advance(800);
     assertEquals(List.of(), node.transfers);
     node.time.advance(3_000);
-    assertEquals(List.of(transfer), node.transfers);
+    assertEquals(List.of("n3 DISK_FULL"), node.transfers);
   }
 
   /** A transfer to a paused voter would stop all writes, also renewals, for an election timeout. */
   @Test
   void sickLeaderPassesOverAVoterWhoseReportsHaveJustStopped() {
-    node.heapBytes = 80;
     node.membership = THREE;
     node.coordinator.start();
     setMembers("fff");
     node.time.advance(2_000);
-    setMembers("S-f");
+    setMembers("D-f");
     node.time.advance(1_500);
-    assertEquals(List.of("n3 MEMORY"), node.transfers);
+    assertEquals(List.of("n3 DISK_FULL"), node.transfers);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"SSf", "S-f", "Sbf", "ffS", "DDf"})
-  void leaderStaysIfAnotherWouldNotEndTheWait(String states) {
-    node.heapBytes = 80;
+  @ValueSource(strings = {"Sff", "DSf", "D-f", "Dbf", "ffD", "DDf"})
+  void leaderStaysUnlessOnlyItsDiskStopsTheWrites(String states) {
     node.membership = THREE;
     node.coordinator.start();
     setMembers(states);
     node.time.advance(4_000);
     assertEquals(List.of(), node.transfers);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"Sff, 84, 0", "Sff, 100, 0", "Sff, 400, 0", "Dff, 400, 1"})
-  void shortageOfMemoryMovesTheLeadershipOnlyToALargerHeap(String states, long own, int transfers) {
-    node.heapBytes = own;
-    node.membership = THREE;
-    node.coordinator.start();
-    setMembers(states);
-    node.time.advance(4_000);
-    assertEquals(transfers, node.transfers.size());
   }
 
   @Test
@@ -315,7 +279,7 @@ class MemoryPressureTest {
     setMembers("ffS");
     node.time.advance(2_000);
     assertEquals(0, node.coordinator.writesHeldNanos());
-    setMembers("fSS");
+    setMembers("Sff");
     node.time.advance(3_000);
     setMembers("fff");
     node.time.advance(2_000);

@@ -123,6 +123,8 @@ public final class EtcdResource {
       reason = coordinator.recovery().reason();
     } else if (coordinator.isLoading()) {
       reason = RecoveryProblem.LOADING;
+    } else if (!local && coordinator.isBehind()) {
+      reason = RecoveryProblem.BEHIND;
     } else if (!local && coordinator.status().leader() == null) {
       reason = "RAFT NO LEADER";
     }

@@ -54,7 +54,10 @@ final class HealthService {
 
   private void update() {
     ServingStatus now =
-        coordinator.mayServe() && coordinator.recovery().isDone() && !coordinator.isLoading()
+        coordinator.mayServe()
+                && coordinator.recovery().isDone()
+                && !coordinator.isLoading()
+                && !coordinator.isBehind()
             ? ServingStatus.SERVING
             : ServingStatus.NOT_SERVING;
     if (now != status) {

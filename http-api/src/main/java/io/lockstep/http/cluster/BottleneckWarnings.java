@@ -62,8 +62,7 @@ final class BottleneckWarnings {
               "The heap of "
                   + member.text()
                   + " is nearly full while it writes a snapshot. It may fall behind, and large"
-                  + " writes wait if the majority needs it. Give it a larger heap or a faster"
-                  + " disk.");
+                  + " writes wait if it is the leader. Give it a larger heap.");
     };
   }
 

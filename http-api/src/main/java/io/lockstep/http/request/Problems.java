@@ -33,7 +33,7 @@ public final class Problems {
           case OVERLOADED ->
               Problem.of(
                   ProblemCode.OVERLOADED,
-                  "too many requests are pending, the leader cannot commit, or a member is short"
+                  "too many requests are pending, the leader cannot commit, or the leader is short"
                       + " of memory: retry later");
           case NO_SPACE ->
               Problem.of(
@@ -51,6 +51,10 @@ public final class Problems {
               Problem.of(
                   ProblemCode.DIVERGED,
                   "this node's state differs from the other replicas': use another node");
+          case BEHIND ->
+              Problem.of(
+                  ProblemCode.OVERLOADED,
+                  RecoveryProblem.BEHIND + ": use another node, or retry later");
           case NOT_CONFIRMED ->
               Problem.of(
                   ProblemCode.NOT_CONFIRMED,

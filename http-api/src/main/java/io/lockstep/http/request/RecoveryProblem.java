@@ -13,6 +13,9 @@ public final class RecoveryProblem {
   /** Says what a node does while {@code KvView.isUnloaded}. */
   public static final String LOADING = "this node is loading a snapshot";
 
+  /** Describes a node while {@code Coordinator.isBehind}. */
+  public static final String BEHIND = "this node has fallen behind the leader";
+
   private RecoveryProblem() {}
 
   /** The refusal of a node that has dropped its keys, znodes and history. */
@@ -35,6 +38,7 @@ public final class RecoveryProblem {
   public static boolean matches(Problem problem) {
     return problem.detail().contains(ADVICE)
         || problem.detail().startsWith(LOADING)
+        || problem.detail().startsWith(BEHIND)
         || problem.detail().equals(RecoveryStatus.MIGRATING.reason());
   }
 }

@@ -160,6 +160,8 @@ public final class Reads {
                     : Problems.of(refusal).with(parameter, revision));
     if (revision == 0) {
       reply.answered(null);
+    } else if (coordinator.isBehind() && coordinator.view().revision() < revision) {
+      reply.answered(RequestRefusal.BEHIND);
     } else {
       coordinator.awaitRevision(revision, deadline, reply);
     }

@@ -257,7 +257,7 @@ final class NodeAssembly {
         List::size);
     metrics.counter(
         "lockstep.writes.held.seconds",
-        "Time in which large writes waited for a member that is short of memory",
+        "Time in which large writes waited for a leader that is short of memory",
         coordinator::writesHeldNanos,
         nanos -> nanos / 1e9);
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only reference of a snapshot to its state. It frees the state as soon as that is written,
- * before the file is verified. The snapshot loop writes; any thread may abandon the state.
+ * before the file is forced. The snapshot loop writes; any thread may abandon the state.
  */
 final class KeptState {
   private final AtomicReference<@Nullable StateSnapshot> state;

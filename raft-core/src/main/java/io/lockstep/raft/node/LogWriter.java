@@ -158,12 +158,7 @@ final class LogWriter {
    * half of {@code segmentsMax}.
    */
   boolean hasTooManySegments() {
-    return hasAllSegments() && segments - segmentsKept >= (segmentsMax + 1) / 2;
-  }
-
-  /** Whether the log takes all the space that an operator has to plan for it. */
-  boolean hasAllSegments() {
-    return segments >= segmentsMax;
+    return segments >= segmentsMax && segments - segmentsKept >= (segmentsMax + 1) / 2;
   }
 
   /** Reports that a snapshot has begun. Callable from any thread. */

@@ -50,9 +50,13 @@ public interface RaftHandle<R> {
 
   /**
    * Whether a snapshot in progress keeps an earlier state, and the heap has little room for further
-   * values. On a leader, large writes must then stay out of the log. It ends with the snapshot.
+   * values. On a leader, large writes must then stay out of the log. It ends when the state is
+   * encoded, before the snapshot is forced.
    */
   boolean isShortOfMemory();
+
+  /** Whether this node hears from a leader, and yet its state is more than 5 s old. */
+  boolean isBehind();
 
   /** How long the log's disk takes for a force at present; 0 if the log is idle. */
   long forceNanos();

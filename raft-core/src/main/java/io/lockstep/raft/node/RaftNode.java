@@ -72,7 +72,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
   private volatile int proposalsOpen;
 
   private final PendingCompletions<R> completions = new PendingCompletions<>();
-  private final ApplyLag applyLag = new ApplyLag();
+  private final FollowerLag lag = new FollowerLag();
   private final EffectPerformer<R> effects;
   private @Nullable RaftCore core;
   private Room room = Room.AMPLE;
@@ -275,6 +275,11 @@ public final class RaftNode<R> implements RaftHandle<R> {
   }
 
   @Override
+  public boolean isBehind() {
+    return lag.isLong();
+  }
+
+  @Override
   public long forceNanos() {
     return log.recentForceNanos();
   }
@@ -387,6 +392,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
       if (received == null) {
         return;
       }
+      lag.received(received.from());
       if (MessageQueue.weightBytes(received.message()) > 0 && takesNoEntries()) {
         messages.drop();
       } else {
@@ -396,11 +402,9 @@ public final class RaftNode<R> implements RaftHandle<R> {
     nextTurn.schedule();
   }
 
-  /** A follower cannot compact what it has not applied, so those entries would fill its disk. */
+  /** A follower stores entries however late it applies them: the majority may need it. */
   private boolean takesNoEntries() {
-    return log.isBehind()
-        || taker.lacksRoomForEntries()
-        || (applyLag.isLong() && log.hasAllSegments());
+    return log.isBehind() || taker.lacksRoomForEntries();
   }
 
   /**
@@ -476,7 +480,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
     }
     applier.trust(now.state().mayServe());
     taker.setLeader(now.isLeader());
-    applyLag.update(now, clock.nanoTime());
+    lag.update(now, clock.nanoTime());
     proposalsOpen = completions.openProposals() + completions.committedProposals();
     boolean changed =
         now.role() != before.role()

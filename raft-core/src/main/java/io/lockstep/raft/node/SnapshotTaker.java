@@ -40,12 +40,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>When the heap is nearly full</h2>
  *
- * The values that later entries replace stay in memory until the snapshot is written. The node
- * reports that it is {@linkplain #isShortOfMemory short of memory}. If entries go on filling the
- * heap, it abandons the snapshot and tries again. A follower finishes that second attempt: its
- * entries {@linkplain #delaysEntries wait}, because the leader may not be holding back writes. The
- * wait begins well before the heap is nearly full again, because waiting entries fill the log's
- * cache and the applier's queue. On a leader entries never wait, because renewals are among them.
+ * The values that later entries replace stay in memory until the state is encoded, which waits for
+ * no force. If the heap is nearly full meanwhile, the node is {@linkplain #isShortOfMemory short of
+ * memory}. If entries go on filling the heap, it abandons the snapshot and tries again. A follower
+ * finishes that second attempt: its entries {@linkplain #delaysEntries wait}, because nobody holds
+ * back writes for it. The wait begins well before the heap is nearly full again, because waiting
+ * entries fill the log's cache and the applier's queue. On a leader entries never wait, because
+ * renewals are among them.
  *
  * <h2>Why a snapshot waits for the hard state</h2>
  *

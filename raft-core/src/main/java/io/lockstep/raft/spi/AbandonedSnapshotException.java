@@ -2,7 +2,7 @@ package io.lockstep.raft.spi;
 
 import java.io.IOException;
 
-/** The node has given up a snapshot of its own state, because it needs the memory. */
+/** The node has given up its own snapshot, because it needs the memory or has a newer one. */
 public final class AbandonedSnapshotException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -32,6 +32,9 @@ public interface SnapshotStore extends AutoCloseable {
   /**
    * Writes a snapshot, and deletes older ones. Durable when this returns. The snapshot is then the
    * {@link #newest}, unless a newer one was installed at the same time.
+   *
+   * <p>No force comes before the end of {@link StateSnapshot#writeTo}, because the state takes
+   * memory until then.
    */
   void save(SnapshotMeta meta, StateSnapshot state) throws IOException;
 

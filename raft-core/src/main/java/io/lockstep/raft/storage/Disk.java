@@ -2,6 +2,9 @@ package io.lockstep.raft.storage;
 
 import io.lockstep.raft.spi.NoSpaceException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -72,13 +75,14 @@ public interface Disk {
     }
   }
 
-  /** Creates or empties a file and opens it for writing. */
+  /** Creates or empties a file and opens it for reading and writing. */
   default FileChannel create(Path file) throws IOException {
     return open(
         file,
         EnumSet.of(
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.READ,
             StandardOpenOption.WRITE));
   }
 
@@ -87,6 +91,25 @@ public interface Disk {
     try (FileChannel channel = create(file)) {
       writeFully(channel, ByteBuffer.wrap(contents), 0);
       channel.force(true);
+    }
+  }
+
+  /**
+   * Forces a range of a file from {@link #create}, and leaves the rest in the page cache. Java can
+   * do that only through a mapping. If the file cannot be mapped, this forces all of it.
+   */
+  default void forceRange(FileChannel channel, long from, long toExclusive) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment range;
+      try {
+        range = channel.map(FileChannel.MapMode.READ_WRITE, from, toExclusive - from, arena);
+      } catch (IOException unmappable) {
+        channel.force(false);
+        return;
+      }
+      range.force();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 

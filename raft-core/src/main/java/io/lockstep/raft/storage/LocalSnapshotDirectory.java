@@ -89,6 +89,10 @@ public final class LocalSnapshotDirectory implements SnapshotDirectory {
     return root.resolve(name).toString();
   }
 
+  private interface Force {
+    void run() throws IOException;
+  }
+
   private final class NewFile implements WritableFile {
     private final FileChannel channel;
 
@@ -107,18 +111,27 @@ public final class LocalSnapshotDirectory implements SnapshotDirectory {
       }
     }
 
+    @Override
+    public void force() throws IOException {
+      forceAndPause(() -> channel.force(true));
+    }
+
+    @Override
+    public void forceRange(long from, long toExclusive) throws IOException {
+      forceAndPause(() -> disk.forceRange(channel, from, toExclusive));
+    }
+
     /**
-     * {@inheritDoc} Then pauses for as long as the force took, but at most 100 ms. The pause leaves
-     * the disk free for forces of the log, which clients wait for.
+     * Pauses for as long as the force took, but at most 100 ms. The pause leaves the disk free for
+     * forces of the log, which clients wait for.
      *
      * @throws NoSpaceException if the disk is full: some file systems allocate blocks only when a
      *     file is forced
      */
-    @Override
-    public void force() throws IOException {
+    private void forceAndPause(Force force) throws IOException {
       long begin = System.nanoTime();
       try {
-        channel.force(true);
+        force.run();
       } catch (IOException e) {
         throw disk.classified(root, e);
       }

@@ -45,6 +45,12 @@ public interface SnapshotDirectory {
     /** Makes the contents durable. The caller must not retry after a failure. */
     void force() throws IOException;
 
+    /**
+     * Writes a range of the contents to the disk, so that {@link #force} has less to do. The caller
+     * must not retry after a failure.
+     */
+    void forceRange(long from, long toExclusive) throws IOException;
+
     @Override
     void close() throws IOException;
   }

@@ -8,22 +8,24 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes a snapshot file. Forces the file after every {@link #FORCE_BYTES}: the log is forced on
- * the same disk, and must not wait long for a force of this file. Owned by one thread.
+ * Writes a snapshot file into the page cache, and forces it in steps: the log is forced on the same
+ * disk, and must not wait long for a force of this file. Owned by one thread.
  */
 final class SnapshotFileWriter implements ChunkSink, AutoCloseable {
-  static final int FORCE_BYTES = 1 << 20;
+  private static final int STEP_BYTES = 1 << 20;
 
   private final SnapshotDirectory directory;
   private final WritableFile file;
   private final SnapshotEncoder encoder;
-  private long unforced;
+  private long written;
+  private long writtenAtRoomCheck;
+  private long forced;
 
   /** Creates the file. Replaces an existing file with this name. */
   SnapshotFileWriter(SnapshotDirectory directory, String name, SnapshotMeta meta)
       throws IOException {
     this.directory = directory;
-    directory.checkRoom(FORCE_BYTES);
+    directory.checkRoom(STEP_BYTES);
     this.file = directory.create(name);
     try {
       this.encoder = new SnapshotEncoder(meta, this::write);
@@ -33,14 +35,24 @@ final class SnapshotFileWriter implements ChunkSink, AutoCloseable {
     }
   }
 
+  /** Waits for no force. */
   @Override
   public void put(Bytes chunk) throws IOException {
     encoder.put(chunk);
-    if (unforced >= FORCE_BYTES) {
-      file.force();
-      unforced = 0;
-      directory.checkRoom(FORCE_BYTES);
+    if (written - writtenAtRoomCheck >= STEP_BYTES) {
+      writtenAtRoomCheck = written;
+      directory.checkRoom(STEP_BYTES);
     }
+  }
+
+  /** Whether enough bytes are unforced for {@link #forceStep}. */
+  boolean hasUnforcedStep() {
+    return written - forced >= STEP_BYTES;
+  }
+
+  void forceStep() throws IOException {
+    file.forceRange(forced, forced + STEP_BYTES);
+    forced += STEP_BYTES;
   }
 
   /** Completes the file. Its contents survive a power cut when this returns. */
@@ -56,7 +68,7 @@ final class SnapshotFileWriter implements ChunkSink, AutoCloseable {
   }
 
   private void write(ByteBuffer part) throws IOException {
-    unforced += part.remaining();
+    written += part.remaining();
     file.write(part);
   }
 }

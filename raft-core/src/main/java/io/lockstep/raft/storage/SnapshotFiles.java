@@ -173,6 +173,10 @@ public final class SnapshotFiles implements SnapshotStore {
     try {
       try (SnapshotFileWriter writer = new SnapshotFileWriter(directory, SAVING, meta)) {
         state.writeTo(writer);
+        while (writer.hasUnforcedStep()) {
+          abandonIfReplaced(meta);
+          writer.forceStep();
+        }
         writer.finish();
       }
       verify(SAVING);
@@ -180,6 +184,14 @@ public final class SnapshotFiles implements SnapshotStore {
     } catch (NoSpaceException | AbandonedSnapshotException e) {
       directory.delete(SAVING);
       throw e;
+    }
+  }
+
+  /** The load of an installed snapshot waits for the thread that saves. */
+  private void abandonIfReplaced(SnapshotMeta meta) throws AbandonedSnapshotException {
+    SnapshotMeta present = newest.get();
+    if (present != null && present.last().index() > meta.last().index()) {
+      throw new AbandonedSnapshotException();
     }
   }
 
@@ -295,6 +307,9 @@ public final class SnapshotFiles implements SnapshotStore {
     public void put(Bytes chunk) throws IOException {
       try {
         writer.put(chunk);
+        while (writer.hasUnforcedStep()) {
+          writer.forceStep();
+        }
       } catch (NoSpaceException e) {
         abort();
         throw e;

@@ -226,20 +226,13 @@ class NodeMemoryTest {
   }
 
   @Test
-  void followerThatStaysBehindRefusesEntriesOnceItsLogHasAllSegments() {
+  void followerThatStaysBehindAcceptsEntriesAlsoIfItsLogHasAllSegments() {
     node.core.role = RoleName.FOLLOWER;
     node.core.commitIndex = 9;
-    node.time.passMillis(6_000);
-    assertTrue(acceptsEntries());
-
     node.log.segments = 4;
     node.effects(append(4, 4, 1));
-    assertFalse(acceptsEntries());
-
-    node.core.appliedIndex = 9;
-    node.core.commitIndex = 10;
-    node.time.passMillis(4_000);
-    assertTrue(acceptsEntries());
+    node.time.passMillis(60_000);
+    assertTrue(acceptsEntries(), "the majority may need this follower");
   }
 
   private boolean acceptsEntries() {

@@ -24,7 +24,6 @@ final class ScriptedCore extends RaftCore {
   RoleName role = RoleName.FOLLOWER;
   long term = 1;
   long commitIndex;
-  long appliedIndex;
 
   /** The time of the current step. */
   long nowNanos;
@@ -72,7 +71,7 @@ final class ScriptedCore extends RaftCore {
         EntryId.NONE,
         0,
         commitIndex,
-        appliedIndex,
+        0,
         0,
         0,
         0,

@@ -53,9 +53,14 @@ public final class ScriptedCluster<R> implements AutoCloseable {
     node.hasSmallHeap = isSmall;
   }
 
-  /** Keeps the node from writing a snapshot for this time, as a large state does. */
+  /** Keeps the node from encoding a snapshot for this time, as a huge state does. */
   public void delaySnapshots(SimNode<R> node, long nanos) {
     Objects.requireNonNull(node.loops()).snapshots().stallUntil(simulation.now() + nanos);
+  }
+
+  /** Keeps the node from applying entries for this time. */
+  public void delayApplying(SimNode<R> node, long nanos) {
+    Objects.requireNonNull(node.loops()).apply().stallUntil(simulation.now() + nanos);
   }
 
   /** Adds a constant time to the round trip of each link. */

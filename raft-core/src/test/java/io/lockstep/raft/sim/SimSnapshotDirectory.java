@@ -119,6 +119,13 @@ final class SimSnapshotDirectory implements SnapshotDirectory {
       disk.operation(process, content::force);
     }
 
+    /** Takes the time of a force, and promises nothing. */
+    @Override
+    public void forceRange(long from, long toExclusive) throws IOException {
+      disk.awaitForce(process);
+      disk.failIfForcesDo();
+    }
+
     @Override
     public void close() {}
   }

@@ -42,6 +42,11 @@ public final class FailingDisk implements Disk {
     return new FailingChannel(FileChannel.open(path, options));
   }
 
+  @Override
+  public void forceRange(FileChannel channel, long from, long toExclusive) throws IOException {
+    channel.force(false);
+  }
+
   private static void failIf(@Nullable String error) throws IOException {
     if (error != null) {
       throw new IOException(error);

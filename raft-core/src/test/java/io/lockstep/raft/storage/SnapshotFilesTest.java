@@ -27,8 +27,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -150,7 +152,7 @@ class SnapshotFilesTest {
     sink.put(SMALL.getFirst());
     sink.finish();
     files.install(meta(30));
-    files.save(meta(20), state(large(1)));
+    files.save(meta(20), state(SMALL));
     assertEquals(meta(30), files.newest());
     assertEquals(List.of(SMALL.getFirst()), read(files));
     assertEquals(List.of(name(30)), names());
@@ -337,6 +339,60 @@ class SnapshotFilesTest {
                   throw new AbandonedSnapshotException();
                 }));
     assertEquals(List.of(name(10)), names());
+  }
+
+  private static List<Bytes> mebibytes(int count) {
+    return Collections.nCopies(count * 16, Bytes.wrap(new byte[64 << 10]));
+  }
+
+  @Test
+  void noForceComesBeforeTheStateIsEncodedAndThenOneForEachMebibyte() throws IOException {
+    SnapshotFiles files = open();
+    AtomicInteger forces = new AtomicInteger();
+    disk.onForce = forces::incrementAndGet;
+    files.save(
+        meta(10),
+        sink -> {
+          state(mebibytes(5)).writeTo(sink);
+          assertEquals(0, forces.get());
+        });
+    assertEquals(5 + 2, forces.get(), "the steps, the whole file, and its name");
+    assertEquals(mebibytes(5), read(files));
+  }
+
+  @Test
+  void receivedSnapshotIsForcedWhileItArrives() throws IOException {
+    SnapshotSink sink = open().receive(meta(10));
+    AtomicInteger forces = new AtomicInteger();
+    disk.onForce = forces::incrementAndGet;
+    state(mebibytes(3)).writeTo(sink);
+    assertEquals(3, forces.get());
+    sink.abort();
+  }
+
+  @Test
+  void snapshotThatAnInstalledOneReplacesIsNotForcedToItsEnd() throws IOException {
+    SnapshotFiles files = open();
+    SnapshotSink sink = files.receive(meta(20));
+    state(SMALL).writeTo(sink);
+    sink.finish();
+    assertThrows(
+        AbandonedSnapshotException.class,
+        () ->
+            files.save(
+                meta(10),
+                chunks -> {
+                  state(mebibytes(2)).writeTo(chunks);
+                  files.install(meta(20));
+                }));
+    assertEquals(List.of(name(20)), names());
+  }
+
+  @Test
+  void snapshotOfSeveralStepsIsIntactOnTheRealDisk() throws IOException {
+    SnapshotFiles.open(new LocalSnapshotDirectory(directory, Disk.LOCAL), damages::add)
+        .save(meta(10), state(mebibytes(3)));
+    assertEquals(mebibytes(3), read(open()));
   }
 
   @Test

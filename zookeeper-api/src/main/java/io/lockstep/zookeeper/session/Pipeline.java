@@ -278,6 +278,10 @@ final class Pipeline {
       connection.close("is disconnected: " + RecoveryProblem.LOADING);
       return false;
     }
+    if (shared.coordinator.isBehind()) {
+      connection.close("is disconnected: " + RecoveryProblem.BEHIND);
+      return false;
+    }
     if (first.number() > confirmed && !isLocal(first.packet().request())) {
       return confirm();
     }

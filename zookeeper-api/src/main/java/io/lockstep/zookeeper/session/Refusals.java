@@ -22,13 +22,17 @@ final class Refusals {
     if (!coordinator.mayServe()) {
       return of(RequestRefusal.DIVERGED);
     }
-    return coordinator.isLoading() ? RecoveryProblem.LOADING : null;
+    if (coordinator.isLoading()) {
+      return RecoveryProblem.LOADING;
+    }
+    return coordinator.isBehind() ? RecoveryProblem.BEHIND : null;
   }
 
   static String of(RequestRefusal refusal) {
     return switch (refusal) {
       case SHUTTING_DOWN -> "this node is stopping";
       case DIVERGED -> "this node's state differs from that of the other members";
+      case BEHIND -> RecoveryProblem.BEHIND;
       case TOO_LARGE -> "the request does not fit into a log entry";
       case OVERLOADED -> "this node is overloaded";
       case NO_SPACE -> "the leader's disk is full";

@@ -155,6 +155,22 @@ class RefusalsTest {
   }
 
   @Test
+  void nodeThatHasFallenBehindSendsReadersAndNewClientsElsewhere() {
+    TestClient reader = TestClient.open(loop);
+    TestClient idle = TestClient.open(loop);
+    NODE.behind = true;
+    try {
+      reader.send(read(OpCode.EXISTS, "/", false));
+      reader.awaitClosed();
+      new TestClient(loop).hello(0, 4_000, 0, new byte[16]).awaitClosed();
+      assertTrue(loop.hasLogged("fallen behind"));
+    } finally {
+      NODE.behind = false;
+    }
+    assertEquals(0, idle.call(read(OpCode.EXISTS, "/", false)).error());
+  }
+
+  @Test
   void wordsReportTheNode() {
     TestClient.open(loop).call(read(OpCode.EXISTS, "/none", true));
     assertTrue(

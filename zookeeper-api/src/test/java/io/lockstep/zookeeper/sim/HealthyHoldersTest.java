@@ -67,6 +67,7 @@ class HealthyHoldersTest {
       run.measure(DURATION);
       run.assertUndisturbed(followers);
       run.assertPutsUseHalfOf(BANDWIDTH);
+      run.assertServeReads(ALL);
     }
   }
 

@@ -3,12 +3,16 @@ package io.lockstep.zookeeper.sim;
 import static io.lockstep.sim.ScriptedSystem.MILLI;
 import static io.lockstep.sim.ScriptedSystem.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.SnapshotOptions;
+import io.lockstep.raft.node.RaftNode;
 import io.lockstep.raft.sim.ScriptedCluster;
 import io.lockstep.raft.sim.SimNode;
+import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.sim.HealthyHolder;
 import io.lockstep.sim.ScriptedSystem;
 import io.lockstep.sim.SteadyWriters;
@@ -39,6 +43,7 @@ final class HoldersRun implements AutoCloseable {
   private final ScriptedSystem system;
   private final List<HealthyHolder> holders = new ArrayList<>();
   private final List<HealthySession> sessions = new ArrayList<>();
+  private final List<Symptoms> symptoms = ALL.stream().map(_ -> new Symptoms()).toList();
   private final long firstTerm;
   private final int firstLeader;
   private long term;
@@ -47,18 +52,39 @@ final class HoldersRun implements AutoCloseable {
   private long end;
   private List<Put> puts = List.of();
 
+  /** What a node has shown at any time of the run. */
+  static final class Symptoms {
+    boolean wasBehind;
+    boolean wasShortOfMemory;
+    boolean lackedRoom;
+    long longestForce;
+    int mostSegments;
+
+    private void note(RaftNode<AppliedResult> raft) {
+      wasBehind |= raft.isBehind();
+      wasShortOfMemory |= raft.isShortOfMemory();
+      lackedRoom |= raft.room() != Room.AMPLE;
+      longestForce = Math.max(longestForce, raft.forceNanos());
+      mostSegments = Math.max(mostSegments, raft.stats().logSegments());
+    }
+  }
+
   HoldersRun(String scenario, long seed) {
     this(scenario, seed, SnapshotOptions.DEFAULT.entriesMax());
   }
 
   /** Only the number of entries causes a snapshot, because a large one makes a run slow. */
   HoldersRun(String scenario, long seed, long snapshotEntries) {
+    this(scenario, seed, snapshotEntries, 1_000);
+  }
+
+  HoldersRun(String scenario, long seed, long snapshotEntries, int segmentsMax) {
     SnapshotOptions usual = SnapshotOptions.DEFAULT;
     SnapshotOptions snapshots =
         new SnapshotOptions(
             snapshotEntries,
             1 << 30,
-            1_000,
+            segmentsMax,
             Math.min(usual.tailEntries(), snapshotEntries / 10),
             usual.catchUpBytesMax(),
             usual.retryMillis());
@@ -66,13 +92,25 @@ final class HoldersRun implements AutoCloseable {
     system = new ScriptedSystem(seed, snapshots);
     script = system.script;
     writers = new SteadyWriters(system);
-    system.cluster.observe((_, status) -> term = Math.max(term, status.term()));
+    system.cluster.observe(this::observe);
     script.runFor(5 * SECOND);
     system.cluster.nodes().forEach(this::addClients);
     script.runFor(ARRIVALS_NANOS + SECOND);
     firstTerm = term;
     firstLeader = Objects.requireNonNull(system.cluster.leader()).index();
     assertAllHold();
+  }
+
+  private void observe(SimNode<AppliedResult> node, RaftStatus status) {
+    term = Math.max(term, status.term());
+    RaftNode<AppliedResult> raft = node.raft();
+    if (raft != null) {
+      symptoms(node).note(raft);
+    }
+  }
+
+  Symptoms symptoms(SimNode<AppliedResult> node) {
+    return symptoms.get(node.index());
   }
 
   private void addClients(SimNode<AppliedResult> node) {
@@ -164,6 +202,12 @@ final class HoldersRun implements AutoCloseable {
     assertTrue(unknown * 10 <= count(ALL, Outcome.OK), unknown + " puts have an unknown outcome");
   }
 
+  void assertServeReads(List<Integer> nodes) {
+    for (int node : nodes) {
+      assertFalse(symptoms.get(node).wasBehind, node(node).id() + " has sent readers away");
+    }
+  }
+
   void assertAllHold() {
     assertEquals(0, inDoubt(), "holders in doubt");
     assertEquals(0, disconnected(), "disconnected ZooKeeper clients");
@@ -213,7 +257,7 @@ final class HoldersRun implements AutoCloseable {
         .toList();
   }
 
-  private long putRate() {
+  long putRate() {
     return successesInTime().stream().mapToLong(Put::bytes).sum() * SECOND / (end - begin);
   }
 
