@@ -1,7 +1,10 @@
 package io.lockstep.system.production;
 
+import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** Lets a node run for 10 ms in each 100 ms, like the CPU limit of a container. */
 final class CpuLimit implements AutoCloseable {
@@ -12,11 +15,17 @@ final class CpuLimit implements AutoCloseable {
       """;
 
   private final Process limiter;
+  private final Path status;
 
   CpuLimit(TestNodeProcess node) throws IOException {
+    status = Path.of("/proc", Long.toString(node.pid()), "status");
     limiter =
         new ProcessBuilder("nice", "-n", "-15", "bash", "-c", SCRIPT, Long.toString(node.pid()))
             .start();
+  }
+
+  void awaitEffect() {
+    Program.until("the node is stopped", () -> Files.readString(status).contains("T (stopped)"));
   }
 
   @Override

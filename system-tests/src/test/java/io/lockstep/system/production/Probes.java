@@ -1,11 +1,15 @@
 package io.lockstep.system.production;
 
+import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.Report;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
 
 /**
  * Clients at the healthy nodes: steady overwrites of the whole state, and one probe of each kind.
@@ -20,18 +24,19 @@ final class Probes implements AutoCloseable {
 
   private final List<Load> loads = new ArrayList<>();
   private final AtomicInteger overwrites = new AtomicInteger();
-  private final SickMemberBed bed;
+  private final Application application;
+  private final LargeState state;
   private final Report report;
 
-  Probes(SickMemberBed bed, Report report) {
-    this.bed = bed;
+  Probes(Application application, LargeState state, Report report) {
+    this.application = application;
+    this.state = state;
     this.report = report;
   }
 
-  void start() throws Exception {
-    Application application = bed.bed.application;
+  void start(List<TestNodeProcess> healthy) throws Exception {
     List<Store> writers = new ArrayList<>();
-    for (TestNodeProcess node : bed.healthy) {
+    for (TestNodeProcess node : healthy) {
       Endpoint at = Endpoint.of(node);
       String where = " at " + node.id;
       for (Protocol protocol : Protocol.values()) {
@@ -49,9 +54,9 @@ final class Probes implements AutoCloseable {
           (store, _) -> store.put(watched, Floods.value(10)));
       writers.add(Protocol.HTTP.connect(application, at));
     }
-    byte[] value = Floods.value(SickMemberBed.VALUE_BYTES);
+    byte[] value = Floods.value(LargeState.VALUE_BYTES);
     Load.Request overwrite =
-        (store, _) -> store.put("stored-" + overwrites.getAndIncrement() % bed.values(), value);
+        (store, _) -> store.put("stored-" + overwrites.getAndIncrement() % state.values(), value);
     loads.add(new Load("overwrites", writers, OVERWRITERS, OVERWRITER_REST, report, overwrite));
   }
 
@@ -64,8 +69,38 @@ final class Probes implements AutoCloseable {
     loads.add(new Load(title, List.of(store), 1, REST, report, request));
   }
 
-  long overwrittenBytes() {
-    return (long) overwrites.get() * SickMemberBed.VALUE_BYTES;
+  /** Waits for something that the overwrites cause. */
+  void await(String expectation, Callable<Boolean> condition) {
+    long bytesMax = overwrittenBytes() + 12 * state.bytes();
+    Awaitility.await(expectation)
+        .atMost(Program.BOUND.multipliedBy(4))
+        .failFast("overwrites do not cause: " + expectation, () -> overwrittenBytes() > bytesMax)
+        .pollInterval(Duration.ofMillis(100))
+        .until(condition);
+  }
+
+  void awaitStartOfSnapshot(TestNodeProcess node) {
+    await("the end of a snapshot", () -> !LargeState.isWritingSnapshot(node));
+    await("a snapshot", () -> LargeState.isWritingSnapshot(node));
+  }
+
+  /** Waits until one snapshot of the node has lasted as long as an overwrite of each value. */
+  void awaitOverwriteDuringSnapshot(TestNodeProcess node) {
+    AtomicLong snapshot = new AtomicLong(-1);
+    AtomicLong bytesAtStart = new AtomicLong();
+    await(
+        "an overwrite of each value during one snapshot of " + node.id,
+        () -> {
+          long newest = LargeState.newestSnapshot(node);
+          if (snapshot.getAndSet(newest) != newest || !LargeState.isWritingSnapshot(node)) {
+            bytesAtStart.set(overwrittenBytes());
+          }
+          return overwrittenBytes() - bytesAtStart.get() >= state.bytes();
+        });
+  }
+
+  private long overwrittenBytes() {
+    return (long) overwrites.get() * LargeState.VALUE_BYTES;
   }
 
   /** Checks the longest time since {@code beginNanos} in which a probe had no success. */

@@ -2,8 +2,6 @@ package io.lockstep.system.production;
 
 import io.lockstep.system.harness.DiskImage;
 import io.lockstep.system.harness.Http;
-import io.lockstep.system.harness.Program;
-import io.lockstep.system.harness.TestJvmOptions;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * fall sick. Its links have no limit and no delay.
  */
 final class SickMemberBed implements AutoCloseable {
-  static final int VALUE_BYTES = 100_000;
-
-  private static final int QUOTA_PERCENT = 68;
   private static final int DISK_MEBIBYTES = 4_096;
 
   enum Role {
@@ -30,22 +25,19 @@ final class SickMemberBed implements AutoCloseable {
   }
 
   final TestBed bed;
+  final LargeState state;
   final List<TestNodeProcess> healthy;
   private final TestNodeProcess voter;
   private final TestNodeProcess observer;
   private final Map<String, DiskImage> disks = new HashMap<>();
   private final Map<String, Integer> heaps = new HashMap<>();
-  private int values;
 
-  /** See {@link Settings#home}. */
-  SickMemberBed(@Nullable Path home, Path folder) throws Exception {
-    Settings usual = Settings.DEFAULT;
-    Settings settings =
-        new Settings(usual.bandwidth(), Duration.ZERO, usual.disk(), usual.slowDisk(), null, home);
+  SickMemberBed(Path folder) throws Exception {
     TestBed started = null;
     try {
-      started = new TestBed(settings, folder, this::prepare);
+      started = new TestBed(settings(), folder, this::prepare);
       bed = started;
+      state = new LargeState(bed);
       healthy = List.copyOf(bed.cluster.nodes.subList(0, 2));
       voter = bed.cluster.nodes.getLast();
       observer = bed.cluster.observer("n4");
@@ -57,29 +49,28 @@ final class SickMemberBed implements AutoCloseable {
     }
   }
 
+  /** Links without a delay, and the build that the property {@code sick.home} names. */
+  static Settings settings() {
+    Settings usual = Settings.DEFAULT;
+    String home = System.getProperty("sick.home");
+    return new Settings(
+        usual.bandwidth(),
+        Duration.ZERO,
+        usual.disk(),
+        usual.slowDisk(),
+        null,
+        home == null ? null : Path.of(home));
+  }
+
   private void prepare(TestNodeProcess node) throws Exception {
-    setHeap(node, Sickness.DEFAULT_HEAP_MIB);
+    LargeState.setHeap(node, Sickness.DEFAULT_HEAP_MIB);
     if (List.of("n3", "n4").contains(node.id)) {
       disks.put(node.id, DiskImage.behind(node.data, DISK_MEBIBYTES));
     }
   }
 
-  /** Without the optimizing compiler, the checksums of snapshots would take most of the time. */
-  private static void setHeap(TestNodeProcess node, int mebibytes) {
-    node.environment(
-        "LOCKSTEP_JAVA_OPTS",
-        TestJvmOptions.WITHOUT_ASSERTIONS
-            .replaceFirst("-Xmx\\S+ -Xms\\S+", "-Xmx" + mebibytes + "m -Xms256m")
-            .replace(" -XX:TieredStopAtLevel=1", ""));
-  }
-
   DiskImage disk(TestNodeProcess node) {
     return Objects.requireNonNull(disks.get(node.id));
-  }
-
-  /** The number of values, which have the names {@code stored-0} and so on. */
-  int values() {
-    return values;
   }
 
   /**
@@ -92,7 +83,7 @@ final class SickMemberBed implements AutoCloseable {
       runWithHeap(node, node == sick ? sickness.heapMebibytes() : Sickness.DEFAULT_HEAP_MIB);
     }
     bed.cluster.awaitReady();
-    fill(sickness.quotaBytes());
+    state.fill(sickness.quotaBytes());
     return sick;
   }
 
@@ -108,35 +99,9 @@ final class SickMemberBed implements AutoCloseable {
     }
     if (!node.alive()) {
       heaps.put(node.id, mebibytes);
-      setHeap(node, mebibytes);
+      LargeState.setHeap(node, mebibytes);
       node.start().awaitReady(TestBed.BOUND);
     }
-  }
-
-  private void fill(long quotaBytes) {
-    long wanted = quotaBytes * QUOTA_PERCENT / 100 / VALUE_BYTES;
-    if (values >= wanted) {
-      return;
-    }
-    StoredData.setQuota(bed, quotaBytes);
-    HttpStore store = bed.application.http(Endpoint.of(bed.cluster.leader()), TestBed.BOUND);
-    byte[] value = Floods.value(VALUE_BYTES);
-    int first = values;
-    try {
-      Parallel.forEach(
-          List.of(0, 1, 2, 3),
-          writer -> {
-            for (int i = first + writer; i < wanted; i += 4) {
-              String name = "stored-" + i;
-              if (store.put(name, value) != Outcome.DONE) {
-                Program.until(name, () -> store.put(name, value) == Outcome.DONE);
-              }
-            }
-          });
-    } finally {
-      store.close();
-    }
-    values = (int) wanted;
   }
 
   /** The cluster as a healthy node sees it. */

@@ -34,8 +34,7 @@ class SickMemberIT {
 
   @BeforeAll
   static void start(@TempDir Path folder) throws Exception {
-    String home = System.getProperty("sick.home");
-    bed = new SickMemberBed(home == null ? null : Path.of(home), folder);
+    bed = new SickMemberBed(folder);
   }
 
   @AfterAll
@@ -54,8 +53,6 @@ class SickMemberIT {
       }
     }
     cells.removeIf(cell -> cell.sickness == Sickness.LARGE_STATE && cell.role != Role.OBSERVER);
-    // A leader is replaced as soon as its heap is short, before its disk can hang.
-    cells.remove(new Cell(Role.LEADER, Sickness.SMALL_HEAP_AND_HUNG_DISK));
     cells.removeIf(cell -> !cell.toString().matches(System.getProperty("sick.cells", ".*")));
     return cells;
   }

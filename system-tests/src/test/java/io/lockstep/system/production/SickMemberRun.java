@@ -9,13 +9,9 @@ import io.lockstep.system.harness.Report;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.production.SickMemberBed.Role;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** Makes one member sick beside holders and probes at the healthy nodes, and then repairs it. */
@@ -73,13 +69,13 @@ final class SickMemberRun {
 
   private void runClients(TestNodeProcess sick) throws Exception {
     try (Holders holders = new Holders(bed, name);
-        Probes probes = new Probes(members, report)) {
+        Probes probes = new Probes(bed.application, members.state, report)) {
       for (TestNodeProcess node : members.healthy) {
         for (Protocol protocol : Protocol.values()) {
           holders.add(protocol, Endpoint.of(node));
         }
       }
-      probes.start();
+      probes.start(members.healthy);
       members.makeLeader(role == Role.LEADER ? sick : members.healthy.getFirst());
       long term = members.cluster().number("term");
       long begin = System.nanoTime();
@@ -110,14 +106,18 @@ final class SickMemberRun {
       case THIN_LINK ->
           bed.links.limitLinksOf(bed.cluster.hosts().host(sick), THIN_BYTES_PER_SECOND);
       case TENTH_OF_A_CORE -> {
-        try (CpuLimit _ = new CpuLimit(sick)) {
+        try (CpuLimit limit = new CpuLimit(sick)) {
+          limit.awaitEffect();
           passWithWarningIfBehind(sick);
         }
         return;
       }
-      case SMALL_HEAP, LARGE_STATE -> awaitShortage(sick, probes);
+      case SMALL_HEAP, LARGE_STATE -> {
+        overwriteDuringSnapshot(sick, probes);
+        return;
+      }
       case SMALL_HEAP_AND_HUNG_DISK -> {
-        awaitShortage(sick, probes);
+        probes.awaitStartOfSnapshot(sick);
         bed.disks.hang(sick);
       }
     }
@@ -135,33 +135,14 @@ final class SickMemberRun {
   }
 
   /**
-   * The disk turns slow only when a snapshot begins, because a member that is already far behind
-   * would stop no writes anyway. A leader's disk stays too fast to cost it the leadership by
-   * itself.
+   * Lets clients overwrite the whole state during one snapshot, so that a second state would not
+   * fit into the heap. The disk turns slow only when the snapshot begins, so that the member is up
+   * to date. A leader's disk stays too fast to cost it the leadership by itself.
    */
-  private void awaitShortage(TestNodeProcess sick, Probes probes) throws IOException {
-    await("the end of a snapshot", probes, () -> !isWritingSnapshot(sick));
-    await("a snapshot", probes, () -> isWritingSnapshot(sick));
+  private void overwriteDuringSnapshot(TestNodeProcess sick, Probes probes) throws IOException {
+    probes.awaitStartOfSnapshot(sick);
     bed.disks.set(sick, Duration.ofMillis(role == Role.LEADER ? 80 : 300));
-    String warning = "The heap of " + sick.id + " is nearly full";
-    await(warning, probes, () -> members.cluster().body().contains(warning));
-  }
-
-  /** Waits for something that the overwrites cause. */
-  private void await(String expectation, Probes probes, Callable<Boolean> condition) {
-    Awaitility.await(expectation)
-        .atMost(Program.BOUND.multipliedBy(4))
-        .failFast(
-            "overwrites do not cause: " + expectation,
-            () -> probes.overwrittenBytes() > 6 * sickness.quotaBytes())
-        .pollInterval(Duration.ofMillis(200))
-        .until(condition);
-  }
-
-  private static boolean isWritingSnapshot(TestNodeProcess node) throws IOException {
-    try (Stream<Path> files = Files.list(node.data.resolve("snapshots"))) {
-      return files.anyMatch(file -> !file.toString().endsWith(".snapshot"));
-    }
+    probes.awaitOverwriteDuringSnapshot(sick);
   }
 
   /** The command line costs much processor time, so it runs only if it has something to show. */

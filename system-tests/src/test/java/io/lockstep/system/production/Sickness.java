@@ -9,7 +9,7 @@ enum Sickness {
   THIN_LINK,
   /** A quarter of the others' heap, and a disk on which a snapshot takes long. */
   SMALL_HEAP,
-  /** The disk hangs as soon as the member is short of memory. */
+  /** The disk hangs as soon as a snapshot begins. */
   SMALL_HEAP_AND_HUNG_DISK,
   /** The default heap and quota, and a disk on which a snapshot takes long. */
   LARGE_STATE;
