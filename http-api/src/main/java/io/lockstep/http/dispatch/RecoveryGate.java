@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecoveryGate {
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+  /** A new cluster waits up to 10 s for a founder before it takes a level. */
+  private static final long SETUP_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+
   private static final long POLL_MILLIS = 10;
 
   /** These tell an operator why a migration waits. The node has its permissions by then. */
@@ -39,7 +43,8 @@ public final class RecoveryGate {
   /** The limits on connections and streams bound this list. */
   private List<Waiting> waiting = new ArrayList<>();
 
-  private record Waiting(Exchange exchange, long untilNanos, BooleanSupplier then) {}
+  private record Waiting(
+      Exchange exchange, long sinceNanos, long patienceNanos, BooleanSupplier then) {}
 
   /**
    * Creates the gate of {@code loop}.
@@ -82,9 +87,8 @@ public final class RecoveryGate {
    */
   void delay(Exchange exchange, BooleanSupplier then) {
     long now = parts.nodeInfo().nanoTime();
-    long until = now + Math.min(WAIT_NANOS_MAX, (exchange.deadlineNanos(0) - now) / 2);
     exchange.channel().pause();
-    add(new Waiting(exchange, until, then));
+    add(new Waiting(exchange, now, (exchange.deadlineNanos(0) - now) / 2, then));
   }
 
   private void add(Waiting request) {
@@ -99,9 +103,13 @@ public final class RecoveryGate {
     waiting = new ArrayList<>();
     long now = parts.nodeInfo().nanoTime();
     RecoveryStatus status = parts.recovery();
+    boolean isSetup = status == RecoveryStatus.MIGRATING && parts.nodeInfo().isClusterNew();
+    long waitNanosMax = isSetup ? SETUP_WAIT_NANOS_MAX : WAIT_NANOS_MAX;
     for (Waiting request : requests) {
+      boolean isLate =
+          now - request.sinceNanos() >= Math.min(waitNanosMax, request.patienceNanos());
       Exchange exchange = request.exchange();
-      if (!blocks(exchange, status) || now - request.untilNanos() >= 0 || exchange.isOver()) {
+      if (!blocks(exchange, status) || isLate || exchange.isOver()) {
         loop.later(() -> finish(request, status));
       } else {
         add(request);

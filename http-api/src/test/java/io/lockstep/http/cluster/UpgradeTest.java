@@ -10,6 +10,7 @@ import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.Level;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RecoveryStatus;
@@ -120,6 +121,21 @@ class UpgradeTest {
 
       Waiting.until("the node serves", () -> http.put("/v1/kv/a", "x").status() == 201);
       assertEquals(Level.OLDEST_SERVED, node.coordinator.view().level());
+    }
+  }
+
+  @Test
+  void firstRequestToANewClusterWithAnAbsentFounderWaitsForTheLevel() throws IOException {
+    List<NodeId> ids = nodes.stream().map(node -> node.id).toList();
+    TestNetwork network = new TestNetwork();
+    HttpOptions options = HttpOptions.listen("127.0.0.1", 0);
+    try (HttpTestNode first = new HttpTestNode(ids.get(0), ids, network, options).start();
+        HttpTestNode _ = new HttpTestNode(ids.get(1), ids, network, options).start()) {
+      Waiting.until("a leader is known", () -> first.raft.status().leader() != null);
+
+      Response put = first.client().put("/v1/kv/a", "x", "Request-Timeout: 30s");
+
+      assertEquals(201, put.status(), put::text);
     }
   }
 
