@@ -25,6 +25,9 @@ import org.junit.jupiter.api.Timeout;
 /** An endpoint with a host name, whose look-ups the test answers. */
 @Timeout(120)
 class LookUpsTest {
+  /** The end of a loopback address on which no other test listens. */
+  private static final int REFUSING = 202;
+
   private final ScriptedNode node = new ScriptedNode();
   private final RecordingLogger log = new RecordingLogger();
   private final AtomicInteger lookUps = new AtomicInteger();
@@ -68,8 +71,8 @@ class LookUpsTest {
 
   @Test
   void refusingAndSilentAddressesAreSkippedAndTheClientStaysWithTheWorkingOne() throws Exception {
-    resolver = _ -> addresses(2, 3, 1);
-    try (SocketNode silent = new SocketNode("127.0.0.3", node.port(), _ -> {})) {
+    resolver = _ -> addresses(REFUSING, 203, 1);
+    try (SocketNode silent = new SocketNode("127.0.0.203", node.port(), _ -> {})) {
       api.call(write().attemptTimeout(Duration.ofMillis(500)));
       long failed = api.counters.failedAttempts.sum();
       api.call(write());
@@ -83,7 +86,7 @@ class LookUpsTest {
 
   @Test
   void requestWithOneAttemptStillTriesTheNextAddressIfItWasNotSent() {
-    resolver = _ -> addresses(2, 1);
+    resolver = _ -> addresses(REFUSING, 1);
 
     assertEquals(200, api.call(write().retry(ApiRequest.Retry.NEVER)).status());
   }
