@@ -36,7 +36,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -62,7 +62,7 @@ class ReleasedClientsIT {
   }
 
   @TempDir private static Path nodeFolder;
-  @AutoClose private static @Nullable LocalCluster releasedCluster;
+  private static @Nullable LocalCluster releasedCluster;
   private static String releasedEndpoint = "";
 
   private final Set<String> tokensAtGateway = ConcurrentHashMap.newKeySet();
@@ -72,6 +72,13 @@ class ReleasedClientsIT {
 
   ReleasedClientsIT(LockstepNode node) {
     endpoint = node.endpoint();
+  }
+
+  @AfterAll
+  static void stopReleasedNode() {
+    if (releasedCluster != null) {
+      releasedCluster.close();
+    }
   }
 
   @BeforeAll
