@@ -11,6 +11,7 @@ import io.lockstep.client.Watch;
 import io.lockstep.client.WatchEvent;
 import io.lockstep.conformance.Await;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.kv.command.Level;
 import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Launcher;
@@ -165,7 +166,9 @@ class OperatorTasksIT {
         Launcher.run(0, "backup", "verify", file.toString()),
         "intact.*\nRevision +"
             + revision
-            + "\nTime +20.*\nLevel +\\d\nKeys .*\nUsers +2\n"
+            + "\nTime +20.*\nLevel +"
+            + Level.NEWEST
+            + "\nKeys .*\nUsers +2\n"
             + ".*PREFIX\n +1 +29\\d.\\d KiB +large/\n.* small/\n");
   }
 
