@@ -63,11 +63,23 @@ public final class ClientCluster implements Cluster {
 
   /**
    * Starts nodes that need TLS and a client certificate. The folder gets the certificates of the
-   * members in {@code n1}, {@code n2} and so on, and that of a user in {@code alice}.
+   * members in {@code n1}, {@code n2} and so on, and that of a user in {@code alice}. The cluster
+   * has the mode {@code off}.
    */
   public static Cluster startWithTls(Path folder, int size)
       throws IOException, InterruptedException {
     return start(folder, size, true);
+  }
+
+  /**
+   * As {@link #startWithTls}, but in the default mode. At first, only the members' certificates and
+   * the sockets {@code nodes/n1/admin.sock} and so on have permissions.
+   */
+  public static Cluster startClosed(Path folder, int size)
+      throws IOException, InterruptedException {
+    ClientCluster cluster = new ClientCluster(folder, size, true);
+    cluster.local.nodes.forEach(TestNodeProcess::withDefaultAuthMode);
+    return start(cluster);
   }
 
   /** Starts nodes without TLS, and waits until all are ready. */
@@ -78,7 +90,10 @@ public final class ClientCluster implements Cluster {
   /** Serves as a {@link Cluster.Starter}. */
   public static Cluster start(Path folder, int size, boolean tls)
       throws IOException, InterruptedException {
-    ClientCluster cluster = new ClientCluster(folder, size, tls);
+    return start(new ClientCluster(folder, size, tls));
+  }
+
+  private static Cluster start(ClientCluster cluster) throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(cluster.shutdownHook);
     try {
       cluster.restartKilled();

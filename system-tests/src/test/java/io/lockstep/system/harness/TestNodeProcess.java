@@ -38,6 +38,7 @@ public final class TestNodeProcess {
   private int openFilesMax;
   private String zookeeperOption = "--zookeeper";
   private boolean tls;
+  private boolean defaultAuthMode;
   private boolean turnsJudgedByTest;
   private boolean inheritsOptions = true;
   private volatile Process process;
@@ -120,11 +121,20 @@ public final class TestNodeProcess {
     return this;
   }
 
-  /** Call before the start. Uses another address, with the TLS files in this directory. */
+  /**
+   * Call before the start. Uses another address, with the TLS files in this directory. A cluster
+   * that this node founds has the mode {@code off}, unless {@link #withDefaultAuthMode} is called.
+   */
   public TestNodeProcess at(String other, Path files) {
     address = other;
     tls = true;
     return argument("--tls", files.toString());
+  }
+
+  /** Call before the start. Also with TLS, a new cluster then enforces permissions. */
+  public TestNodeProcess withDefaultAuthMode() {
+    defaultAuthMode = true;
+    return this;
   }
 
   /** Call before the start. Serves ZooKeeper's protocol on a free port. */
@@ -190,6 +200,9 @@ public final class TestNodeProcess {
     }
     // A new node fills two segments with zeros. Large ones would delay the fsync of other tests.
     builder.environment().put("LOCKSTEP_SEGMENT_MIB", "12");
+    if (tls && !defaultAuthMode && release == null && !cluster.isEmpty()) {
+      builder.environment().put("LOCKSTEP_INITIAL_AUTH_MODE", "off");
+    }
     builder.environment().putAll(environment);
     builder.redirectOutput(output);
     endKnown = false;
