@@ -58,6 +58,11 @@ public interface Cluster {
     return Future.succeededFuture();
   }
 
+  /** Gives the clients their permissions in a new cluster, through the node with this data. */
+  default Future<?> admitClients(Vertx vertx, Path directory) {
+    return Future.succeededFuture();
+  }
+
   /** The command that starts a node. {@code directory} exists and may contain earlier data. */
   List<String> command(int node, Path directory) throws IOException;
 

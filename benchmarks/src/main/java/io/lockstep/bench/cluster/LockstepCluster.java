@@ -172,6 +172,20 @@ public final class LockstepCluster implements Cluster {
         : HttpCalls.connect(vertx, port + node, null).onSuccess(HttpCalls::close);
   }
 
+  /** With TLS, a new cluster refuses a certificate without a user. */
+  @Override
+  public Future<?> admitClients(Vertx vertx, Path directory) {
+    if (certificates == null) {
+      return Future.succeededFuture();
+    }
+    return HttpCalls.connect(vertx, directory.resolve("admin.sock"))
+        .compose(
+            calls ->
+                calls
+                    .send("PUT", "/v1/users/" + USER, "{\"roles\":[\"root\"]}")
+                    .onComplete(ignored -> calls.close()));
+  }
+
   /** Opens a connection to a node. Call on the event loop. */
   public Future<HttpCalls> open(Vertx vertx, int node) {
     Path tls = certificates == null ? null : certificates.resolve(USER);

@@ -46,6 +46,9 @@ public final class RunningCluster implements AutoCloseable {
   private final Path directory;
   private long pollMillis = POLL_MILLIS;
 
+  /** Whether the cluster has yet to serve its first client. */
+  private volatile boolean isNew = true;
+
   private RunningCluster(Cluster cluster, NodeProcesses.Launcher launcher, Path directory) {
     this.cluster = cluster;
     this.directory = directory;
@@ -100,6 +103,7 @@ public final class RunningCluster implements AutoCloseable {
         }
         pause(pollMillis);
       }
+      isNew = false;
     }
     double seconds = (System.nanoTime() - begin) / 1e9;
     nodes.requireRunning();
@@ -112,6 +116,7 @@ public final class RunningCluster implements AutoCloseable {
           () ->
               cluster
                   .acceptsClients(vertx, node)
+                  .compose(ignored -> admitClients(node))
                   .compose(ignored -> cluster.connect(vertx, node, VALUE_BYTES))
                   .compose(
                       client ->
@@ -124,6 +129,10 @@ public final class RunningCluster implements AutoCloseable {
     } catch (CompletionException notReady) {
       return false;
     }
+  }
+
+  private Future<?> admitClients(int node) {
+    return isNew ? cluster.admitClients(vertx, nodes.data(node)) : Future.succeededFuture();
   }
 
   /** For runs that do not time a start. Frequent probes with TLS would slow the nodes. */
