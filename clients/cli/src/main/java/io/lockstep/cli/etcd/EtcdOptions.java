@@ -65,6 +65,11 @@ final class EtcdOptions {
     return tls ? builder.sslContext(SourceTls.context(files)).build() : checked.connect();
   }
 
+  /** Whether the import needs credentials for etcd. Without them, anybody can read its keys. */
+  boolean authenticates() {
+    return user != null || certificate != null;
+  }
+
   /** The body of {@code auth/authenticate}; null without a user. */
   @Nullable Json credentials() throws IOException {
     if ((user == null) != (passwordFile == null)) {

@@ -45,6 +45,13 @@ public final class ImportEtcdCommand extends ClusterCommand {
               + " that etcd does not have.")
   boolean replace;
 
+  @Option(
+      names = "--force",
+      description =
+          "Copy from an etcd with a password or a client certificate even if Lockstep is open to"
+              + " the network.")
+  boolean force;
+
   @Override
   protected int run() throws IOException, InterruptedException {
     Json credentials = source.credentials();
@@ -54,6 +61,7 @@ public final class ImportEtcdCommand extends ClusterCommand {
       Pass pass;
       try (Progress progress = output().progress(mirror::progress)) {
         mirror.checkTarget(replace);
+        checkKeysStayProtected();
         pass = mirror.reconcile("copying");
       }
       if (!noFollow) {
@@ -68,6 +76,16 @@ public final class ImportEtcdCommand extends ClusterCommand {
       return ExitStatus.OK;
     } catch (GatewayException e) {
       throw e.forUser();
+    }
+  }
+
+  private void checkKeysStayProtected() {
+    if (source.authenticates() && !force && NetworkAccess.isOpen(api())) {
+      throw CommandException.refused(
+          "nothing was copied, because etcd authenticates its clients, but Lockstep is open to the"
+              + " network: clients need no permission of their own to read from it. Give each"
+              + " client a user, run 'lockstep auth mode enforce', and let the user anonymous read"
+              + " nothing. To copy anyway, add --force");
     }
   }
 
