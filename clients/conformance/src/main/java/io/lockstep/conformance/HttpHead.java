@@ -40,10 +40,17 @@ record HttpHead(List<String> lines) {
   }
 
   HttpHead withContentLength(int bytes) {
+    return replacing("(?i)^(content-length:).*", "$1 " + bytes);
+  }
+
+  /** Puts an address in place of a scenario's host name, which a node would refuse. */
+  HttpHead withHostAddress(String address) {
+    return replacing("(?i)^(host:) *[^:]+\\.test", "$1 " + address);
+  }
+
+  private HttpHead replacing(String pattern, String replacement) {
     return new HttpHead(
-        lines.stream()
-            .map(line -> line.replaceFirst("(?i)^(content-length:).*", "$1 " + bytes))
-            .toList());
+        lines.stream().map(line -> line.replaceFirst(pattern, replacement)).toList());
   }
 
   /** The head on the wire, with further header lines that each end with CRLF. */

@@ -38,7 +38,7 @@ final class ProxiedRequest {
 
   /** Sends the request so that the node closes the connection after its answer. */
   void writeTo(OutputStream out) throws IOException {
-    out.write(head.bytes("Connection: close\r\n"));
+    out.write(head.withHostAddress(FaultProxy.HOST).bytes("Connection: close\r\n"));
     out.write(body);
   }
 

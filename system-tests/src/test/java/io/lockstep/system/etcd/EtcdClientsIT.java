@@ -63,7 +63,7 @@ class EtcdClientsIT {
     String head =
         """
         POST /v3/%s HTTP/1.1
-        Host: a
+        Host: localhost
         Connection: close
         Request-Timeout: %s
         Content-Length: %d

@@ -25,7 +25,7 @@ class EtcdctlAccessIT {
   @BeforeAll
   static void start() throws Exception {
     Program.assumeInstalled(Etcdctl.PROGRAM);
-    cluster = ClientCluster.startWithTls(folder, 3);
+    cluster = ClientCluster.startClosed(folder, 3);
     Etcdctl etcdctl = new Etcdctl(folder, cluster.endpoints());
     anonymous = etcdctl.with("--cacert=" + folder.resolve("alice/ca.crt"));
     member = etcdctl.withCertificate(folder.resolve("n1"));

@@ -6,6 +6,7 @@ import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.system.harness.links.HostLinks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,10 @@ final class FaultRun {
   static void start(FaultyCluster cluster) throws Exception {
     cluster.prepareEach(TestNodeProcess::withPlainZooKeeper);
     cluster.start();
+    if (cluster.links instanceof HostLinks) {
+      // The sessions of ZooKeeper's protocol do not log in.
+      cluster.local.addUserOfTree("anonymous", null);
+    }
   }
 
   FaultReport run() throws Exception {

@@ -15,7 +15,8 @@ public final class AbandonedRequest {
   public static void send(
       TestNodeProcess node, String method, String path, String body, String... headers) {
     byte[] content = body.getBytes(StandardCharsets.UTF_8);
-    StringBuilder text = new StringBuilder(method + " " + path + " HTTP/1.1\r\nHost: test\r\n");
+    StringBuilder text =
+        new StringBuilder(method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n");
     for (int i = 0; i < headers.length; i += 2) {
       text.append(headers[i]).append(": ").append(headers[i + 1]).append("\r\n");
     }

@@ -88,9 +88,13 @@ public final class FaultyCluster implements AutoCloseable {
     return cluster;
   }
 
+  /** Starts the nodes. On hosts they trust nobody, so the test's certificate gets a user. */
   public void start() throws IOException {
     try {
       local.startAll();
+      if (links instanceof HostLinks) {
+        local.addAdministrator();
+      }
     } catch (IOException | RuntimeException | Error failed) {
       close();
       throw failed;

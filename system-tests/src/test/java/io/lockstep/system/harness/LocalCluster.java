@@ -1,5 +1,8 @@
 package io.lockstep.system.harness;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.ops.node.Curl;
 import io.lockstep.raft.peer.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /** Real node processes on loopback that form one cluster. */
 public final class LocalCluster implements AutoCloseable {
@@ -71,6 +75,37 @@ public final class LocalCluster implements AutoCloseable {
       }
     }
     nodes.forEach(node -> node.awaitReady(Duration.ofSeconds(60)));
+  }
+
+  /** Makes the user of the test's certificate an administrator, as an operator does first. */
+  public void addAdministrator() {
+    put("/v1/users/" + ProcessCertificates.USER, "{\"roles\":[\"root\"]}");
+  }
+
+  /** Creates a user who may read and write the whole tree. The password may be null. */
+  public void addUserOfTree(String name, @Nullable String password) {
+    put(
+        "/v1/roles/tree",
+        "{\"permissions\":[{\"on\":\"tree\",\"may\":[\"read\",\"write\",\"admin\"]}]}");
+    String login = password == null ? "" : ",\"password\":\"" + password + "\"";
+    put("/v1/users/" + name, "{\"roles\":[\"tree\"]" + login + "}");
+  }
+
+  /** Uses the first node's socket, and waits until each node has applied the change. */
+  private void put(String path, String body) {
+    administer(nodes.getFirst(), "PUT", path, body);
+    nodes.forEach(node -> administer(node, "GET", path, ""));
+  }
+
+  private static void administer(TestNodeProcess node, String method, String path, String body) {
+    String answer =
+        Awaitility.await(method + " " + path)
+            .atMost(Program.BOUND)
+            .pollDelay(Duration.ZERO)
+            .until(
+                () -> Curl.administrate(node.data, method, path, body),
+                text -> !text.matches("(?s).* 50[34]"));
+    assertTrue(answer.matches("(?s).* 20\\d"), answer);
   }
 
   /** Waits until a running node reports a running leader. Returns it. */

@@ -222,7 +222,8 @@ class LockstepRunIT {
           --client "$CLIENT" --peer "$PEER" --cluster "n1=$PEER"
         """;
     programs.add(user.start(node));
-    lockstep("kv put node ready");
+    String asMember = " --certs n1 --timeout 3m --endpoints " + endpoint;
+    user.run("\"$SERVER/bin/lockstep\" user put client --roles root" + asMember);
   }
 
   private String lockstep(String arguments) throws IOException, InterruptedException {

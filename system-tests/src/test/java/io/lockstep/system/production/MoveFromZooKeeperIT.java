@@ -58,6 +58,8 @@ class MoveFromZooKeeperIT {
       cluster.prepareEach(
           node -> node.release(installation).argument("--" + setting[0], setting[1]));
       cluster.local.startAll();
+      cluster.local.addAdministrator();
+      cluster.local.addUserOfTree("app", "secret");
       assertEquals("/hbase/jobs/n0000000000", curator(real.connectString()));
       assertEquals("/hbase/jobs/n0000000001", kazoo(folder, real.connectString()));
 

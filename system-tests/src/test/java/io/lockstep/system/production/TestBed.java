@@ -92,7 +92,7 @@ final class TestBed implements AutoCloseable {
   }
 
   private void enforcePermissions() throws Exception {
-    administer("PUT", "/v1/users/" + ProcessCertificates.USER, "{\"roles\":[\"root\"]}");
+    cluster.local.addAdministrator();
     administer("PUT", "/v1/roles/app", Application.ROLE);
     administer("PUT", "/v1/users/" + Application.USER, "{\"roles\":[\"app\"]}");
     administer("POST", "/v1/auth", "{\"mode\":\"enforce\"}");

@@ -53,7 +53,7 @@ class ManyStartsIT {
   @Test
   void allKindsOfGrantsRunWithTls() throws Exception {
     String script = "export LOCKSTEP_CERTS=../n1\n" + SCRIPT;
-    try (Cluster cluster = ClientCluster.startWithTls(folder, 1)) {
+    try (Cluster cluster = ClientCluster.startClosed(folder, 1)) {
       assertAllRun(cluster, script, Runner.SHELL, 50, ONCE, "lock", "elect", "semaphore --limit=1");
     }
   }

@@ -46,7 +46,7 @@ class OperatorTasksIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = ClientCluster.startWithTls(folder, 3);
+    cluster = ClientCluster.startClosed(folder, 3);
     socket = " --socket=" + folder.resolve("nodes/n1/admin.sock");
     Await.until("users exist", () -> run("user put alice --roles=root" + socket).status() == 0);
     run("role put app --allow=lock:write --allow=election:write --allow=semaphore:write"

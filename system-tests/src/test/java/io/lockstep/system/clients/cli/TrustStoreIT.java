@@ -23,7 +23,7 @@ class TrustStoreIT {
         export JAVA_TOOL_OPTIONS="-javaagent:missing.jar '-Djavax.net.ssl.trustStore=trust store'"
         JDK_JAVA_OPTIONS=-Djavax.net.ssl.trustStorePassword=secret lockstep lock a -- echo held
         """;
-    try (Cluster cluster = ClientCluster.startWithTls(folder, 1)) {
+    try (Cluster cluster = ClientCluster.startClosed(folder, 1)) {
       String endpoint = cluster.endpoints().getFirst().toString();
       CliRun.of(endpoint, "user", "put", "ann", "--roles=root", "--certs=" + folder.resolve("n1"))
           .ok();

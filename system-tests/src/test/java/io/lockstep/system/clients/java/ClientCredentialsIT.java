@@ -43,7 +43,7 @@ class ClientCredentialsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = ClientCluster.startWithTls(root, 1);
+    cluster = ClientCluster.startClosed(root, 1);
     try (Api admin = new Api(settings().certificates(root.resolve("n1")).build(Map.of()))) {
       change(admin, Request.put("/v1/roles/r"), "{'permissions':[{'on':'lock','may':['write']}]}");
       change(admin, Request.put("/v1/users/alice"), "{'roles':['r']}");

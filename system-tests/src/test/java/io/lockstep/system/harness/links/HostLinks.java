@@ -95,7 +95,7 @@ public final class HostLinks implements Links {
       names.addAll(proxyAddresses);
       ProcessCertificates.issue(tls, node.id, names.toArray(String[]::new));
     }
-    node.on(host, tls);
+    node.on(host, tls).withDefaultAuthMode();
   }
 
   @Override

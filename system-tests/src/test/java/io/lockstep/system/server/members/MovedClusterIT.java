@@ -40,6 +40,7 @@ class MovedClusterIT {
       ClusterMembers.awaitVoters(founder, ids);
       Http.Answer put = Http.comeAgain("PUT", founder.uri("/v1/kv/moved"), "blue", ANSWER);
       assertEquals(201, put.status(), put.body());
+      old.addAdministrator(); // With TLS, the cluster trusts no client without a user.
     }
     try (LocalCluster moved = LocalCluster.of(0, directory)) {
       for (TestNodeProcess node : onOtherMachines(ids, directory)) {

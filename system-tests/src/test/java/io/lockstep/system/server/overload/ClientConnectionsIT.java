@@ -70,7 +70,8 @@ class ClientConnectionsIT {
   }
 
   private static byte[] request(String path) {
-    return ("GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
+    return ("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n")
+        .getBytes(StandardCharsets.US_ASCII);
   }
 
   /** The status line of the response to a request on a new connection. */

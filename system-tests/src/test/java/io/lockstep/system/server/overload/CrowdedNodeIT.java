@@ -178,7 +178,8 @@ class CrowdedNodeIT {
     socket.setSoTimeout((int) PATIENCE.toMillis());
     String accept = path.startsWith("/v1/watch/") ? "text/event-stream" : "application/x-ndjson";
     // Use HTTP/1.0, so that the response is not chunked.
-    String request = "GET " + path + " HTTP/1.0\r\nHost: a\r\nAccept: " + accept + "\r\n\r\n";
+    String request =
+        "GET " + path + " HTTP/1.0\r\nHost: localhost\r\nAccept: " + accept + "\r\n\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     return socket;
   }

@@ -74,7 +74,7 @@ class SlowReadersIT {
     socket.setReceiveBufferSize(16 << 10);
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.clientPort));
     socket.setSoTimeout((int) PATIENCE.toMillis());
-    String request = "GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n";
+    String request = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     return socket;
   }
