@@ -1,6 +1,6 @@
 import { checkWork } from "./arguments.js";
 import { hasCode, isTemporary, messageOf } from "./errors.js";
-import { hold } from "./hold.js";
+import { enclosingGrants, hold } from "./hold.js";
 import { Scope, sleep } from "./signals.js";
 import type { Target } from "./target.js";
 import type { Transport } from "./transport.js";
@@ -30,6 +30,7 @@ export async function campaign(
         pause = PAUSE_MIN_MS;
       } catch (error) {
         if (scope.signal.aborted) return;
+        for (const outer of enclosingGrants(transport)) outer.lost.throwIfAborted();
         const isDoubt = hasCode(error, "grant-in-doubt") || hasCode(error, "grant-lost");
         if (electedAt === Infinity && !isTemporary(error) && !isDoubt) throw error;
         if (transport.now() - electedAt >= STABLE_TERM_MS) pause = PAUSE_MIN_MS;

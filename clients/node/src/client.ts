@@ -39,6 +39,7 @@ export class Lockstep {
    *
    * The work must stop when `grant.signal` aborts. The client renews the lock until the work has
    * settled, and then releases it. After a loss the call rejects, even if the work has succeeded.
+   * So does it if the work returns after it has read `signal.aborted` in doubt or after `close`.
    */
   withLock<T>(name: string, work: api.Work<T>): Promise<T>;
   withLock<T>(name: string, options: api.LockOptions, work: api.Work<T>): Promise<T>;

@@ -5,8 +5,8 @@ import { checkWork } from "./arguments.js";
 import { send } from "./call.js";
 import { amend, hasCode, hasEnded, LockstepError, lostError } from "./errors.js";
 import { Keeper } from "./keeper.js";
-import { describeResult } from "./result.js";
-import { onAbort, Scope } from "./signals.js";
+import { describeResult, describeStop } from "./result.js";
+import { onAbort, Scope, WatchedStop } from "./signals.js";
 import type { Target } from "./target.js";
 import type { Transport } from "./transport.js";
 import type { Grant, GrantOptions, Work } from "./types.js";
@@ -64,15 +64,24 @@ async function acquireAndRun<T>(
   checkWork(work);
   const outer = (enclosing.getStore() ?? []).filter(isWorking);
   const own = enclosingGrants(transport);
-  const scope = new Scope(options.signal, transport.closed);
+  const stops = own.map(stopOfNestedCall);
+  const scope = new Scope(options.signal, transport.closed, ...stops);
+  const checkOuter = () => {
+    for (const grant of own) detailsOf(grant).keeper.trouble();
+    for (const stop of stops) stop.throwIfAborted();
+  };
   try {
+    checkOuter();
     const acquisition = new Acquisition(
       transport,
       target,
       { ...options, signal: scope.signal },
       own.filter((grant) => grant.remainingMs > 0),
     );
-    const lease = await acquisition.acquire();
+    const lease = await acquisition.acquire().catch((error: unknown) => {
+      checkOuter(); // The outer grant says more than "cancelled".
+      throw error;
+    });
     const keeper = new Keeper(
       transport,
       target.subject,
@@ -82,17 +91,18 @@ async function acquireAndRun<T>(
     );
     onAbort(keeper.doubted, () => scope.abort(keeper.doubted.reason));
     keeper.beginWork(options.maxHoldMs);
-    const grant = newGrant(keeper, scope.signal, own, lease.due);
+    const stop = new WatchedStop(scope.signal);
+    const grant = newGrant(keeper, stop, own, lease.due);
     const { period = "" } = lease;
     held.set(grant, { transport, keeper, guard: target.guard(lease), period, isWorking: true });
 
     let [result] = await Promise.allSettled([
-      enclosing.run([...outer, grant], () => run(work, grant)),
+      enclosing.run([...outer, grant], () => run(work, grant, checkOuter)),
     ]);
+    const hasSeenStop = stop.wasSeen;
     keeper.trouble(); // The work may have blocked the event loop beyond the deadline.
     const report = describeResult(result, scope.signal, keeper.isOverdue);
-    // The work of a period may have returned early.
-    if (target.isClaim && scope.signal.aborted && result.status === "fulfilled")
+    if (result.status === "fulfilled" && mayBeUnfinished(target, scope.signal, hasSeenStop))
       result = { status: "rejected", reason: scope.signal.reason as unknown };
     keeper.stop();
     detailsOf(grant).isWorking = false;
@@ -116,29 +126,47 @@ async function acquireAndRun<T>(
   }
 }
 
-function newGrant(keeper: Keeper, signal: AbortSignal, outer: Grant[], due?: string): Grant {
+/** A call that begins in doubt may be the outer function's clean-up, so only a loss stops it. */
+function stopOfNestedCall(outer: Grant): AbortSignal {
+  const { doubted, lost } = detailsOf(outer).keeper;
+  return doubted.aborted ? lost : doubted;
+}
+
+/** Returns whether work that has returned may have done so only because it was told to stop. */
+function mayBeUnfinished(target: Target, signal: AbortSignal, hasSeenStop: boolean): boolean {
+  if (target.isClaim) return signal.aborted;
+  if (!hasSeenStop) return false;
+  // The caller knows of its own signal, and the loop of a leader has no end of its own.
+  const cause = describeStop(signal.reason);
+  return cause === "doubt" || (cause === "closed" && target.kind !== "election");
+}
+
+function newGrant(keeper: Keeper, stop: WatchedStop, outer: Grant[], due?: string): Grant {
   return {
     token: keeper.lease.token,
     lease: keeper.lease.id,
     ...(due && { due: new Date(due) }),
-    signal,
+    signal: stop.signal,
     lost: keeper.lost,
     get remainingMs() {
       return keeper.remainingMs;
     },
     check() {
       const trouble = keeper.trouble();
-      if (trouble) throw trouble;
+      if (trouble) {
+        stop.wasSeen = true;
+        throw trouble;
+      }
       outer.findLast(isWorking)?.check();
     },
   };
 }
 
-async function run<T>(work: Work<T>, grant: Grant): Promise<T> {
+async function run<T>(work: Work<T>, grant: Grant, checkOuter: () => void): Promise<T> {
   try {
     const { keeper, transport } = detailsOf(grant);
-    // Other code may have blocked the event loop since the acquire. An outer grant does not
-    // count here, so that a function can clean up under a new grant after a loss.
+    // Other code may have blocked the event loop since the acquire.
+    checkOuter();
     const trouble = keeper.trouble();
     if (trouble) throw trouble;
     const returned = work(grant);

@@ -14,7 +14,7 @@ export function describeResult(
   return `failure;${typeof type === "string" ? type.replace(/[^ -~]/g, "?").slice(0, DETAIL_MAX) : ""}`;
 }
 
-function describeStop(reason: unknown): string {
+export function describeStop(reason: unknown): "closed" | "doubt" | "cancelled" {
   if (hasCode(reason, "closed")) return "closed";
   return hasCode(reason, "grant-in-doubt") || hasCode(reason, "grant-lost") ? "doubt" : "cancelled";
 }

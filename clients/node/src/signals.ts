@@ -38,6 +38,22 @@ export class Scope extends AbortController {
   }
 }
 
+/** Records whether anybody has found a signal aborted. */
+export class WatchedStop {
+  wasSeen = false;
+
+  constructor(readonly signal: AbortSignal) {
+    Object.defineProperty(signal, "aborted", {
+      configurable: true,
+      get: () => {
+        const isAborted = Reflect.get(AbortSignal.prototype, "aborted", signal);
+        this.wasSeen ||= isAborted;
+        return isAborted;
+      },
+    });
+  }
+}
+
 export function hasTimedOut(signal: AbortSignal | undefined): boolean {
   return (signal?.reason as Partial<Error> | undefined)?.name === "TimeoutError";
 }

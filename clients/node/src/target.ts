@@ -17,7 +17,7 @@ export class Target {
   readonly isClaim: boolean;
 
   constructor(
-    private readonly kind: keyof typeof WORDS,
+    readonly kind: keyof typeof WORDS,
     private readonly name: string,
     readonly fields: Record<string, unknown>,
     /** The value of Lockstep-Job. */

@@ -26,8 +26,8 @@ const forms: Record<string, () => Promise<unknown>> = {
       }),
     ),
   "lock.nested": () =>
-    client.withLock(name, options, ({ signal }) =>
-      client.withLock(`${name}/inner`, { signal, ttlMs: 3_600_000 }, work),
+    client.withLock(name, options, () =>
+      client.withLock(`${name}/inner`, { signal: stop.signal, ttlMs: 3_600_000 }, work),
     ),
 };
 

@@ -3,7 +3,7 @@ import { getEventListeners, once } from "node:events";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { defer, lastValueFrom, of, Subject } from "rxjs";
-import type { Grant, LockstepError } from "../src/index.js";
+import type { Grant, Lockstep, LockstepError, Work } from "../src/index.js";
 import { connect, GRANTED, mock, mockEndpoint, noWork, onNode } from "./support.js";
 
 test("an exception passes unchanged, and releases the lock", onNode, async (t) => {
@@ -131,14 +131,14 @@ test("a release attempt gets a third of the grant's time", async (t) => {
   assert.ok(limitMs <= 30_000, String(limitMs));
 });
 
-test("a nested call with the outer signal stops with the outer grant", async (t) => {
+test("a nested call stops with the outer grant", async (t) => {
   const client = await mock(t, ({ method }, response) => {
     if (method === "PUT") response.writeHead(412).end('{"code":"stale-token"}');
     else response.end(GRANTED);
   });
   let reason: unknown;
   const holding = client.withLock("a", (outer) =>
-    client.withLock("b", { signal: outer.signal }, async (inner) => {
+    client.withLock("b", async (inner) => {
       await assert.rejects(client.kv.put("k", "", { ifHeld: outer }));
       assert.throws(inner.check, /"a" is lost/);
       reason = inner.signal.reason;
@@ -168,24 +168,57 @@ test("an observable from a promise is the result, with one warning", async (t) =
   assert.match(warnings.join(), /lazy one would run without the lock/);
 });
 
-test("a nested call without the outer signal runs after a loss, and check fails", async (t) => {
+test("a nested call does not run after the outer loss, but a later call does", async (t) => {
   const client = await mock(t, ({ method }, response) => {
     if (method === "PUT") response.writeHead(412).end('{"code":"stale-token"}');
     else response.end(GRANTED);
   });
-  let saved: string | undefined;
+  const work = t.mock.fn(noWork);
   const term = client.withLeadership("a", async (outer) => {
-    try {
-      await client.kv.put("k", "", { ifHeld: outer });
-    } finally {
-      saved = await client.withLock("checkpoint", (inner) => {
-        assert.throws(inner.check, /"a" is lost/);
-        return inner.signal.aborted ? "stopped" : "saved";
-      });
-    }
+    await assert.rejects(client.kv.put("k", "", { ifHeld: outer }));
+    await assert.rejects(client.withLock("b", work), /"a" is lost/);
+    await assert.rejects(client.campaign("b", {}, work), /"a" is lost/);
   });
-  await assert.rejects(term, { code: "grant-lost" });
-  assert.equal(saved, "saved");
+  await assert.rejects(term, (error: Error) => /"a" is lost/.test(error.message) && !error.cause);
+  assert.equal(work.mock.callCount(), 0);
+  assert.equal(await client.withLock("b", work), "done");
+});
+
+test("doubt of the outer grant ends a nested wait, and allows a clean-up", onNode, async (t) => {
+  const [[client, name], [rival]] = [connect(t), connect(t)];
+  const holding = rival.withLock(`${name}/busy`, () =>
+    client.withLock(name, { maxHoldMs: 2000 }, async () => {
+      await assert.rejects(client.withLock(`${name}/busy`, { waitMs: 60_000 }, noWork), {
+        code: "grant-in-doubt",
+      });
+      return client.withLock(`${name}/checkpoint`, ({ signal }) => signal.aborted);
+    }),
+  );
+  assert.equal(await holding, false);
+});
+
+test("work that leaves its loop at the signal fails, but finished work does not", async (t) => {
+  const loop = async ({ signal }: Grant) => {
+    while (!signal.aborted) await setTimeout(5);
+  };
+  const granting = () => mock(t, (_, response) => response.end(GRANTED));
+  const closing = (client: Lockstep, work: Work<unknown>) => async (grant: Grant) => {
+    await client.close();
+    return work(grant);
+  };
+  let client = await granting();
+  const limit = { maxHoldMs: 200 };
+  await assert.rejects(client.withLock("a", limit, loop), { code: "grant-in-doubt" });
+  await assert.rejects(client.withPermit("a", { ...limit, limit: 1 }, loop), {
+    code: "grant-in-doubt",
+  });
+  const own = new AbortController();
+  await client.withLock("a", { signal: own.signal }, (grant) => (own.abort(), loop(grant)));
+  await assert.rejects(client.withLock("a", closing(client, loop)), { code: "closed" });
+  client = await granting();
+  assert.equal(await client.withLock("a", closing(client, noWork)), "done");
+  client = await granting();
+  await client.withLeadership("a", closing(client, loop));
 });
 
 test("check passes in a task that has outlived the enclosing function", async (t) => {
