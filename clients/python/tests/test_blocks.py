@@ -1,5 +1,6 @@
 """A with block runs only while its grant or lease is held."""
 
+import contextlib
 import multiprocessing
 from concurrent.futures import ThreadPoolExecutor
 
@@ -59,7 +60,9 @@ class BlocksTest(LeasesTestCase):
 
         for kind in acquires(self.ls, self.name):
             client = self.connect(self.proxy.url)
-            with acquires(client, self.name)[kind]() as held:
+            is_finite = kind in ("lock", "semaphore")
+            ending = self.assert_code("grant-in-doubt") if is_finite else contextlib.nullcontext()
+            with ending, acquires(client, self.name)[kind]() as held:
                 work(held)
         client = self.connect(self.proxy.url)
         with self.assert_code("closed"):

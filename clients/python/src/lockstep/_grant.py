@@ -11,7 +11,7 @@ from ._cleanup import Cleanup
 from ._encoding import Json, escape, without_none
 from ._errors import GrantLostError, LockstepError
 from ._idle_leases import OwnLease
-from ._intent import Enclosure
+from ._intent import Enclosure, enclosures
 from ._lease import Held
 from ._leases import Leases, lease_deletion, lease_renewal
 from ._renewer import Renewal
@@ -125,6 +125,9 @@ class Guard:
 class Grant(Held, Guard):
     """A grant belongs to no thread and is not re-entrant.
 
+    A `with` block that has learned of doubt, through `stop`, `check` or `on_doubt`, raises
+    GrantLostError at its end. If its work is finished anyway, call `release` in the block.
+
     Attributes:
         due: the due time of this run, with the offset of its zone. It is None without `cron`.
     """
@@ -135,27 +138,65 @@ class Grant(Held, Guard):
         self.due = acquired.due
         self._first_end = threading.Lock()
         self._enclosure: Enclosure | None = None
+        self._outer: list[Enclosure] = []
         self._result: dict[str, str] = {}
 
     def _work_ended(self, error: BaseException | None) -> None:
+        self._timer.state()  # The clock may have set the stop.
         if isinstance(error, SystemExit) and isinstance(error.code, int | None):
             result = f"failure;exit status {error.code}" if error.code else "stopped;exit"
-        elif self.stop.is_set() or not isinstance(error, Exception | None):
+        elif self._timer.stop.peek() or not isinstance(error, Exception | None):
             result = f"stopped;{self._timer.stop_reason()}"
         else:
             result = "success" if error is None else f"failure;{type(error).__name__}"
         self._result = {"Lockstep-Result": re.sub("[^ -~]", "?", result)[:_RESULT_MAX]}
 
+    def _timers(self) -> list[LeaseTimer]:
+        return [self._timer, *(each.timer for each in self._outer if each.runner)]
+
     def _enclose(self, is_block: bool) -> None:
         self._end_enclosure()
-        if self._acquired.target.kind != "once":
-            name = f"{self._acquired.lease_id}:{self.token}"
-            self._enclosure = Enclosure(name, self._timer.pid, is_block)
-            self._enclosure.begin()
+        if is_block:
+            self._follow_outer_grants()
+        is_claim = self._acquired.target.kind == "once"
+        name = "" if is_claim else f"{self._acquired.lease_id}:{self.token}"
+        self._enclosure = Enclosure(name, self._leases, self._timer, is_block)
+        self._enclosure.begin()
+
+    def _follow_outer_grants(self) -> None:
+        """In asyncio, the cancellation of the outer block reaches the inner one by itself."""
+        self._outer = [
+            each
+            for each in enclosures(self._timer.pid)
+            if each.client is self._leases and isinstance(each.runner, threading.Thread)
+        ]
+        for outer in self._outer:
+            outer.timer.inner_stops.add(self._timer.stop)
+            if outer.timer.state() is GrantState.LOST:
+                raise outer.timer.lost_error()
+            if outer.timer.was_doubted:
+                self._timer.stop.set_for_doubt(outer.timer)
 
     def _end_enclosure(self) -> None:
         if self._enclosure:
             self._enclosure.end()
+        for outer in self._outer:
+            outer.timer.inner_stops.discard(self._timer.stop)
+
+    def _finish(self) -> None:
+        stop = self._timer.stop
+        cause = stop.cause if stop.was_seen and not self._first_end.locked() else None
+        self._release()
+        # The loop of a leader has no end of its own, so closing the client leaves nothing undone.
+        is_leader = self._acquired.target.kind == "election"
+        if cause and not (is_leader and cause.stop_reason() == "closed"):
+            if cause.state() is GrantState.LOST:
+                raise cause.lost_error()
+            message = (
+                f"{cause.subject} was in doubt, because {cause.doubt_reason()}."
+                " The block has seen the stop, so its work may be unfinished."
+            )
+            raise GrantLostError("grant-in-doubt", message)
 
     def _release(self) -> None:
         self._end_enclosure()

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from types import FrameType
 
 from ._encoding import Duration, escape, millis
+from ._timer import LeaseTimer
 
 _HOLDING_MAX = 16
 _HOLD_MILLIS_MAX = 365 * 86_400_000
@@ -55,11 +56,15 @@ class Enclosure:
 
     A block counts only while its frame is on the stack. A suspended generator may go on in
     another thread, whatever this one waits for.
+
+    Attributes:
+        name: names the grant to the cluster. It is empty for a claim, for which nobody queues.
     """
 
-    def __init__(self, name: str, pid: int, is_block: bool) -> None:
+    def __init__(self, name: str, client: object, timer: LeaseTimer, is_block: bool) -> None:
         self.name = name
-        self.pid = pid
+        self.client = client
+        self.timer = timer
         self.runner: object = _runner()
         self.frame = _frame_of_block() if is_block else None
 
@@ -75,14 +80,19 @@ _open = contextvars.ContextVar[tuple[Enclosure, ...]]("lockstep_enclosures", def
 
 def enclosing_grants(pid: int) -> str:
     """Names the grants of this process that cannot end while the caller waits."""
-    candidates = [each for each in _open.get() if each.runner and each.pid == pid]
+    return ",".join(each.name for each in enclosures(pid) if each.name)
+
+
+def enclosures(pid: int) -> list[Enclosure]:
+    """Returns those in which the caller runs, the innermost last."""
+    candidates = [each for each in _open.get() if each.runner and each.timer.pid == pid]
     if not candidates:
-        return ""
+        return []
     runner, stack, frame = _runner(), {id(None)}, inspect.currentframe()
     while frame:
         stack.add(id(frame))
         frame = frame.f_back
-    return ",".join(e.name for e in candidates if e.runner is runner and id(e.frame) in stack)
+    return [each for each in candidates if each.runner is runner and id(each.frame) in stack]
 
 
 def _runner() -> object:

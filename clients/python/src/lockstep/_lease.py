@@ -41,15 +41,22 @@ class Held(ABC):
     @property
     def stop(self) -> threading.Event:
         """Is set for good when the work must stop: at the first doubt, a release, or `cancel`."""
-        self._timer.state()  # After a suspension, no other thread may have read the clock yet.
+        for timer in self._timers():
+            timer.state()  # After a suspension, no other thread may have read the clock yet.
         return self._timer.stop
 
     def check(self) -> None:
-        """Raises GrantLostError unless the state is HELD. It sends no request."""
-        self._timer.check()
+        """Raises GrantLostError unless it and the enclosing grants are HELD, without a request."""
+        try:
+            for timer in self._timers():
+                timer.check()
+        except GrantLostError:
+            self._timer.stop.mark_seen()
+            raise
 
     def on_doubt(self, callback: Callback) -> None:
         """Calls back on a new thread whenever doubt begins, and at a loss without earlier doubt."""
+        self._timer.on_doubt(self._timer.stop.mark_seen)
         self._timer.on_doubt(partial(self._leases.warn, callback))
 
     def on_lost(self, callback: Callback) -> None:
@@ -78,7 +85,7 @@ class Held(ABC):
         try:
             self._blocks.append(block)
             self._timer.block_thread = self._timer.block_thread or threading.get_ident()
-            self.check()
+            self._timer.check()
             if self._blocks[0] is not block:
                 raise RuntimeError(
                     f"{self._timer.subject} is already in use by a with block, whose end"
@@ -119,6 +126,10 @@ class Held(ABC):
 
     @abstractmethod
     def _release(self) -> None: ...
+
+    def _timers(self) -> list[LeaseTimer]:
+        """Returns its own timer, and those of the grants that enclose its block."""
+        return [self._timer]
 
     def _enclose(self, is_block: bool) -> None:  # noqa: B027 Nobody waits for a lease.
         """Records that the caller keeps it while it waits for other grants."""

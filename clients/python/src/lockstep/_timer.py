@@ -33,12 +33,44 @@ class GrantState(enum.Enum):
     """The program has released it."""
 
 
+class Stop(Flag):
+    """The event that tells work to stop.
+
+    Attributes:
+        cause: the timer whose doubt has set it. That can be the timer of an enclosing grant.
+        was_seen: the program has learned of that doubt, so its work may have ended early.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.cause: LeaseTimer | None = None
+        self.was_seen = False
+
+    def set_for_doubt(self, cause: "LeaseTimer") -> None:
+        self.cause = self.cause or cause
+        self.set()
+
+    def is_set(self) -> bool:
+        if is_set := self.peek():
+            self.mark_seen()
+        return is_set
+
+    def peek(self) -> bool:
+        """Is `is_set` for the client itself."""
+        return super().is_set()
+
+    def mark_seen(self) -> None:
+        if self.cause:
+            self.was_seen = True
+
+
 class LeaseTimer:
     """Each method reads the clock itself. Callbacks run inline, so they must not block.
 
     Attributes:
         block_thread: the thread that has entered the `with` block, if there is one.
         hold_end: the time from which it stays in doubt, although the renewals go on.
+        inner_stops: the events of the blocks that run inside the work, which its doubt sets too.
         twin: the timer that the stand-in renews in place of this one.
     """
 
@@ -48,7 +80,8 @@ class LeaseTimer:
         """The subject begins messages, such as "The lock 'backup'"."""
         self.subject = subject
         self.expiry = expiry
-        self.stop = Flag()
+        self.stop = Stop()
+        self.inner_stops: set[Stop] = set()
         self.was_doubted = False
         self.doubts = 0
         self.twin: LeaseTimer | None = None
@@ -117,20 +150,23 @@ class LeaseTimer:
     def check(self) -> None:
         state = self.state()
         if state is GrantState.IN_DOUBT:
-            cause = "the client was closed" if self._is_closing else "its renewals fail"
-            cause = "it has reached its max_hold" if self._has_reached_limit else cause
-            message = f"{self.subject} is in doubt, because {cause}. Stop the work."
+            message = f"{self.subject} is in doubt, because {self.doubt_reason()}. Stop the work."
             raise GrantLostError("grant-in-doubt", message)
         if state is GrantState.LOST:
             raise self.lost_error()
         if state is GrantState.RELEASED:
             raise self.released_error()
 
+    def doubt_reason(self) -> str:
+        if self._has_reached_limit:
+            return "it has reached its max_hold"
+        return "the client was closed" if self._is_closing else "its renewals fail"
+
     def stop_reason(self) -> str:
         """Returns the cause of a stop, as a result names it."""
         if self._has_reached_limit:
             return "max-hold"
-        return "closed" if self._is_closing else "doubt" if self.was_doubted else "cancelled"
+        return "closed" if self._is_closing else "doubt" if self.stop.cause else "cancelled"
 
     def released_error(self) -> GrantLostError:
         return GrantLostError("grant-lost", f"{self.subject} was released.")
@@ -263,7 +299,8 @@ class LeaseTimer:
         if self._state is GrantState.HELD:
             self.was_doubted = True
             self.doubts += 1
-            self.stop.set()
+            for stop in (self.stop, *self.inner_stops.copy()):
+                stop.set_for_doubt(self)
             self._state = GrantState.IN_DOUBT
             _notify(self._on_doubt)
 
