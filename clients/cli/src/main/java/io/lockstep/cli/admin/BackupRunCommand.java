@@ -63,8 +63,8 @@ public final class BackupRunCommand extends AdminCommand {
       paramLabel = "SIZE",
       description =
           "The space that a backup must leave on the disk, such as 2GiB or 0 (default: 256MiB and"
-              + " three times its own size; less on a small disk; 0 if no node is seen on the"
-              + " disk).")
+              + " three times its own size; less on a small disk; 0 outside a container if no"
+              + " node runs on the disk).")
   @Nullable String minFree;
 
   @Option(

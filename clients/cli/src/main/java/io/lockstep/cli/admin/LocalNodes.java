@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Finds the disks of running nodes by the locks on their data directories. Linux shows these to
- * every user, but not to another container.
+ * every user, but not to another container. So in a container, any disk may have a node.
  */
 final class LocalNodes {
   /** The process, and the major and minor number of the device. */
@@ -18,6 +18,9 @@ final class LocalNodes {
       Pattern.compile("POSIX +ADVISORY +WRITE +(\\d+) +(\\p{XDigit}+):(\\p{XDigit}+):");
 
   private static final Pattern NODE = Pattern.compile("lockstep[^\0]*\0node\0");
+
+  /** Linux gives its first PID namespace, which shows all processes, a fixed number. */
+  private static final Path FIRST_NAMESPACE = Path.of("pid:[4026531836]");
 
   private LocalNodes() {}
 
@@ -30,10 +33,19 @@ final class LocalNodes {
   }
 
   static boolean useDevice(Path proc, long device) {
-    return LOCK.matcher(read(proc.resolve("locks")))
-        .results()
-        .filter(lock -> isOn(lock, device))
-        .anyMatch(lock -> NODE.matcher(read(proc.resolve(lock.group(1) + "/cmdline"))).find());
+    return isInContainer(proc)
+        || LOCK.matcher(read(proc.resolve("locks")))
+            .results()
+            .filter(lock -> isOn(lock, device))
+            .anyMatch(lock -> NODE.matcher(read(proc.resolve(lock.group(1) + "/cmdline"))).find());
+  }
+
+  private static boolean isInContainer(Path proc) {
+    try {
+      return !Files.readSymbolicLink(proc.resolve("self/ns/pid")).equals(FIRST_NAMESPACE);
+    } catch (IOException noNamespaces) {
+      return false;
+    }
   }
 
   /** Volumes of btrfs and ZFS have the major number 0, and different ones can share their space. */

@@ -29,4 +29,14 @@ class LocalNodesTest {
 
     assertEquals(found, LocalNodes.useDevice(proc, device));
   }
+
+  @ParameterizedTest
+  @CsvSource({"pid:[4026531836], false", "pid:[4026532201], true"})
+  void containerThatSeesNoLockExpectsANode(String namespace, boolean expected) throws IOException {
+    Files.writeString(proc.resolve("locks"), "");
+    Files.createSymbolicLink(
+        Files.createDirectories(proc.resolve("self/ns")).resolve("pid"), Path.of(namespace));
+    long firstDisk = 8 << 8;
+    assertEquals(expected, LocalNodes.useDevice(proc, firstDisk));
+  }
 }
