@@ -41,16 +41,17 @@ import picocli.CommandLine.Spec;
       "kept, even uncommitted ones; all others are lost, even acknowledged ones. Do not use this",
       "if a majority may still come back. Run it for one member only.",
       "The command does not change DIR. It first tries the old members. If a majority answers, it",
-      "warns, and at a terminal it asks before it goes on."
+      "asks at a terminal, and refuses in a script."
     },
     footer = {
       "",
       "The manual has all steps: docs/how-to/back-up-and-restore.md",
       "",
-      "Exit status: 0 done; 1 you declined; 2 wrong options; 3 the heap is too small;",
+      "Exit status: 0 done; 1 a majority runs; 2 wrong options; 3 the heap is too small;",
       "71 a directory cannot be used."
     })
 public final class RecoverCommand implements Callable<Integer> {
+  private static final String RUNNING_MAJORITY = "--accept-running-majority";
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
   @Spec private @Nullable CommandSpec spec;
@@ -74,13 +75,20 @@ public final class RecoverCommand implements Callable<Integer> {
               + " enforced.")
   private boolean olderPermissions;
 
+  @Option(
+      names = RUNNING_MAJORITY,
+      description =
+          "Creates a second cluster although a majority of the old one answers. While both run, a"
+              + " lock can have two holders.")
+  private boolean acceptsMajority;
+
   private final Predicate<String> confirmation;
 
   public RecoverCommand() {
     this(RecoverCommand::confirmAtTerminal);
   }
 
-  /** {@code confirmation} gets a question, and returns whether the command goes on. */
+  /** {@code confirmation} gets a question, and returns whether the command cannot confirm. */
   RecoverCommand(Predicate<String> confirmation) {
     this.confirmation = confirmation;
   }
@@ -146,8 +154,10 @@ public final class RecoverCommand implements Callable<Integer> {
             + (needsSurvivor ? "With " + members.survivor() + ", they" : "They")
             + " are a majority of its voters, so the cluster needs no recovery: start its"
             + " stopped members instead. If both clusters run, a lock can have two holders");
-    if (!confirmation.test("Create a second cluster nevertheless? [y/N] ")) {
-      throw new StartupException(ExitCode.DECLINED, "nothing was created");
+    if (!acceptsMajority && !confirmation.test("Create a second cluster nevertheless? [y/N] ")) {
+      throw new StartupException(
+          ExitCode.DECLINED,
+          "nothing was created. To create a second cluster nevertheless, add " + RUNNING_MAJORITY);
     }
   }
 
@@ -166,7 +176,7 @@ public final class RecoverCommand implements Callable<Integer> {
   private static boolean confirmAtTerminal(String question) {
     Console console = System.console();
     if (console == null || !console.isTerminal()) {
-      return true;
+      return false;
     }
     String answer = console.readLine("%s", question);
     return answer != null && answer.strip().matches("(?i)y(es)?");

@@ -4,7 +4,7 @@ package io.lockstep.ops.config;
 public enum ExitCode {
   /** Success. After SIGTERM, the JVM ends a node with status 143 instead. */
   OK(0),
-  /** The operator has answered a question with no. */
+  /** The operator has not confirmed a dangerous step. */
   DECLINED(1),
   /** An option is missing or wrong. */
   USAGE(2),

@@ -115,7 +115,10 @@ class RecoverCommandTest {
   }
 
   private String recover(String... more) throws Exception {
-    RecoverCommand command = new RecoverCommand(question -> questions.add(question) && agrees);
+    return recover(new RecoverCommand(question -> questions.add(question) && agrees), more);
+  }
+
+  private String recover(RecoverCommand command, String... more) throws Exception {
     List<String> arguments =
         new ArrayList<>(List.of(old.toString(), "--id=n2", "--data=" + target, "--journal=file"));
     arguments.addAll(List.of(more));
@@ -185,6 +188,20 @@ class RecoverCommandTest {
     assertEquals(ExitCode.DECLINED, assertThrows(StartupException.class, this::recover).exitCode());
     assertSaid("still run: n1, n3. With n2, they are a majority");
     assertTrue(Files.notExists(target));
+  }
+
+  @Test
+  void scriptThatSeesAMajorityCreatesNothingUnlessItInsists() throws Exception {
+    publish("n1", running("n1"));
+    write();
+    RecoverCommand inScript = new RecoverCommand();
+    StartupException refused = assertThrows(StartupException.class, () -> recover(inScript));
+    assertEquals(ExitCode.DECLINED, refused.exitCode());
+    assertTrue(refused.getMessage().endsWith("--accept-running-majority"), refused::getMessage);
+    assertTrue(Files.notExists(target));
+
+    recover(new RecoverCommand(), "--accept-running-majority");
+    assertSaid("created cluster");
   }
 
   @Test

@@ -45,7 +45,13 @@ class PredecessorIT {
       survivor.kill9();
 
       String said =
-          Launcher.run(0, "recover", survivor.data.toString(), "--id=n1", "--data=" + first.data);
+          Launcher.run(
+              0,
+              "recover",
+              survivor.data.toString(),
+              "--id=n1",
+              "--data=" + first.data,
+              "--accept-running-majority");
       assertTrue(said.contains("still run: n2, n3. With n1, they are a majority"), said);
       first.start().awaitReady(PATIENCE);
       assertEquals("blue", Kv.at(first).get("color?raw").body());
