@@ -149,7 +149,7 @@ exec_server() { # exec_server COMMAND ARGUMENT...
 # Replaces this process by the small JVM of `up`, which starts each node with bin/lockstep.
 exec_up() { # exec_up up ARGUMENT...
   # A maximum heap could be below an -Xms in _JAVA_OPTIONS.
-  local flags=(-Xms8m -XX:TieredStopAtLevel=1 -XX:-UsePerfData "-Dlockstep.launcher=$home/bin/lockstep")
+  local flags=(-Xms8m -XX:TieredStopAtLevel=1 -XX:-UsePerfData --enable-native-access=ALL-UNNAMED "-Dlockstep.launcher=$home/bin/lockstep")
   # A package may be read-only or belong to another user, so its data goes into the current folder.
   is_package || flags+=("-Dlockstep.up.data=$home/data" -Dlockstep.up.command=bin/lockstep)
   set_up_server "$@"

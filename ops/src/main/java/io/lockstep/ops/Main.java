@@ -14,6 +14,7 @@ import io.lockstep.ops.config.Defaults;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.HeapAdvice;
 import io.lockstep.ops.config.StartupException;
+import io.lockstep.ops.node.FileModes;
 import io.lockstep.ops.node.Libraries;
 import io.lockstep.ops.node.LogQueue;
 import io.lockstep.ops.node.ThreadLimit;
@@ -28,6 +29,7 @@ import java.security.Security;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -53,6 +55,10 @@ public final class Main {
           VersionCommand.class,
           HelpCommand.class);
 
+  /** Not {@code rehearse}, because all users share the class cache that its JVM writes. */
+  private static final Set<String> WRITE_PRIVATE_FILES =
+      Set.of("node", "restore", "recover", "certs");
+
   private static final String LOG_LEVEL = "LOCKSTEP_LOG_LEVEL";
 
   private Main() {}
@@ -77,6 +83,8 @@ public final class Main {
     // Only the operating system resolves names. The DNS client of Vert.x would ask public name
     // servers if /etc/resolv.conf lists none.
     System.setProperty("vertx.disableDnsResolver", "true");
+    // Chronicle would load system.properties from the working folder, or from its parent.
+    System.getProperties().putIfAbsent("system.properties", "/dev/null");
     // Logback would take an empty level for DEBUG.
     if (!isSet(LOG_LEVEL) && System.getProperty(LOG_LEVEL) == null) {
       System.setProperty(LOG_LEVEL, "INFO");
@@ -85,6 +93,9 @@ public final class Main {
     boolean node = arguments.length > 0 && arguments[0].equals("node");
     CommandLine program =
         node ? Libraries.initializeDuring(() -> program(List.of(NodeCommand.class))) : program();
+    if (arguments.length > 0 && WRITE_PRIVATE_FILES.contains(arguments[0])) {
+      FileModes.restrictNewFiles();
+    }
     boolean isTemporary = node && arguments.length == 1 && isSet(TestControl.VARIABLE);
     int status = run(program, isTemporary ? TemporaryNode.arguments() : arguments, System.getenv());
     LogQueue.ofProcess().stop();

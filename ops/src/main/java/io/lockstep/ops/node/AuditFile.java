@@ -60,6 +60,7 @@ final class AuditFile implements AuditLog {
               + ". Choose another file with --audit",
           e);
     }
+    FileModes.closeIfPublic(file);
     log.writer.start();
     return log;
   }

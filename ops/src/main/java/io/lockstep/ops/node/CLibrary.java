@@ -10,12 +10,16 @@ final class CLibrary {
   private CLibrary() {}
 
   /** Returns the function; empty if it is missing, or if this is not Linux. */
-  @SuppressWarnings("restricted") // callers pass the signatures of Linux's manual pages
   static Optional<MethodHandle> find(
       String name, FunctionDescriptor signature, Linker.Option... options) {
-    if (!"Linux".equals(System.getProperty("os.name"))) {
-      return Optional.empty();
-    }
+    boolean isLinux = "Linux".equals(System.getProperty("os.name"));
+    return isLinux ? findPosix(name, signature, options) : Optional.empty();
+  }
+
+  /** Returns a function that is the same on every POSIX system; empty if it is missing. */
+  @SuppressWarnings("restricted") // callers pass the signatures of the manual pages
+  static Optional<MethodHandle> findPosix(
+      String name, FunctionDescriptor signature, Linker.Option... options) {
     Linker linker = Linker.nativeLinker();
     return linker
         .defaultLookup()

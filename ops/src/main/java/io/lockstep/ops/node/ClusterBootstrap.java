@@ -126,7 +126,7 @@ final class ClusterBootstrap {
                 vertx
                     .executeBlocking(
                         () -> {
-                          ClusterMarkerFile.of(config.data()).allowFounding(config.abandoned());
+                          ClusterMarkers.of(config).allowFounding(config.abandoned());
                           directory.join(formed);
                           return formed;
                         })

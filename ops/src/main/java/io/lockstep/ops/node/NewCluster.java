@@ -140,6 +140,7 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
         new SnapshotMeta(last, state.clusterTimeMillis(), new Membership(List.of(id)));
     try (DataDirectory directory =
         DataDirectory.open(root, id, () -> StorageId.generate(random), Disk.LOCAL)) {
+      FileModes.closeDirectory(root);
       createLog(directory, journal, last);
       try (SnapshotFiles snapshots =
           SnapshotFiles.open(

@@ -129,7 +129,7 @@ final class NodeAssembly {
     NodeThreads threads =
         new NodeThreads(transport.eventLoop(), log, transfers, stalls, clock, this::fatal);
     Identity identity = directory.identity();
-    ClusterMarkerFile.of(config.data()).write(identity);
+    ClusterMarkers.of(config).write(identity);
     KnownMembers members = new KnownMembers(config, identity, bootstrap.joined());
     // 3. Create the state machine and the coordinator. Each calls the other, so the state machine
     // gets its listener through a reference. It publishes nothing before the reference is set.

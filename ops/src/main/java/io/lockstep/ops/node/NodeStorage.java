@@ -20,6 +20,7 @@ import io.lockstep.raft.storage.DivergenceFile;
 import io.lockstep.raft.storage.LocalSnapshotDirectory;
 import io.lockstep.raft.storage.SnapshotFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -48,14 +49,22 @@ final class NodeStorage {
 
   static DataDirectory openDirectory(NodeConfig config, SecureRandom random)
       throws StartupException {
+    if (config.join() == null && config.cluster().size() == 1 && Files.notExists(config.data())) {
+      // A new directory would be in the way of the operator who moves the data here.
+      ClusterMarkers.of(config).allowFounding(config.abandoned());
+    }
     DataDirectory directory =
         read(
-            () ->
-                DataDirectory.open(
-                    config.data(),
-                    config.id(),
-                    () -> StorageId.generate(random),
-                    WaitingDisk.INSTANCE));
+            () -> {
+              DataDirectory opened =
+                  DataDirectory.open(
+                      config.data(),
+                      config.id(),
+                      () -> StorageId.generate(random),
+                      WaitingDisk.INSTANCE);
+              FileModes.closeDirectory(config.data());
+              return opened;
+            });
     Optional<DivergenceFile.Found> diverged =
         read(() -> Optional.ofNullable(directory.divergence().load()));
     if (diverged.isPresent()) {

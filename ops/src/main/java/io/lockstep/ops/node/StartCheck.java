@@ -157,7 +157,7 @@ public final class StartCheck {
           ExitCode.USAGE,
           config.id() + " has no data yet: start it with --cluster, or with --join");
     }
-    ClusterMarkerFile.of(config.data()).allowFounding(config.abandoned());
+    ClusterMarkers.of(config).allowFounding(config.abandoned());
     return "new; the node would form a cluster of " + config.cluster().keySet();
   }
 

@@ -2,6 +2,7 @@ package io.lockstep.ops.up;
 
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
+import io.lockstep.ops.node.FileModes;
 import io.lockstep.ops.node.ProcessSignals;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -57,6 +58,8 @@ public final class UpCommand {
 
   private int runCluster(UpOptions options)
       throws IOException, InterruptedException, ReflectiveOperationException {
+    // After the class cache was prepared, which all users share.
+    FileModes.restrictNewFiles();
     Path folder = createFolder(options.data());
     LongSupplier seconds = () -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
     TrialCluster cluster = new TrialCluster(options, launcher, out, err, seconds);

@@ -50,6 +50,14 @@ class SystemdUnitTest {
   }
 
   @Test
+  void eachUnitHasAStateFolderApartFromTheDataThatAPurgeDeletes() throws IOException {
+    List<String> unit = Files.readAllLines(Path.of("src/main/systemd/lockstep@.service"));
+    assertTrue(unit.contains("StateDirectory=lockstep lockstep-units/%i"), "" + unit);
+    String postrm = Files.readString(Path.of("../packaging/debian/lockstep/postrm"));
+    assertTrue(postrm.contains(" /var/lib/lockstep-units "), postrm);
+  }
+
+  @Test
   void permanentErrorsPreventARestart() throws IOException {
     Set<Integer> refusals =
         Stream.of(

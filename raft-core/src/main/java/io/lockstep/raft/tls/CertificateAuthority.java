@@ -177,7 +177,7 @@ public final class CertificateAuthority {
     // Write ca.crt first, so that it contains the certificate for ca.key even after a power cut.
     // Each write is durable before the next one begins.
     PemFile.write(directory.resolve(TlsIdentity.AUTHORITIES_FILE), PemFile.pem(trusted));
-    PemFile.writeSecret(directory.resolve(KEY_FILE), PrivateKeyFile.pem(key));
+    PemFile.write(directory.resolve(KEY_FILE), PrivateKeyFile.pem(key));
   }
 
   private static Matcher subject(X509Certificate authority) {

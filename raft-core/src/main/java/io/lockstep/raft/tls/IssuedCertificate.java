@@ -43,7 +43,7 @@ public final class IssuedCertificate {
   public Path replaceIn(Path directory) throws IOException {
     Files.createDirectories(directory);
     PemFile.write(directory.resolve(TlsIdentity.AUTHORITIES_FILE), PemFile.pem(authorities));
-    PemFile.writeSecret(directory.resolve(TlsIdentity.KEY_FILE), PrivateKeyFile.pem(key));
+    PemFile.write(directory.resolve(TlsIdentity.KEY_FILE), PrivateKeyFile.pem(key));
     PemFile.write(
         directory.resolve(TlsIdentity.CERTIFICATE_FILE), PemFile.pem(List.of(certificate)));
     return directory;

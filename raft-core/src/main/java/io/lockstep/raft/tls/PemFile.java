@@ -230,21 +230,15 @@ final class PemFile {
         + "-----\n";
   }
 
-  /** Writes a file that everybody may read. The file is replaced atomically and durably. */
-  static void write(Path path, String pem) throws IOException {
-    write(path, pem, "rw-r--r--", Disk.LOCAL);
-  }
-
   /**
-   * As {@link #write(Path, String)}, but only the owner can read the file, even while it is
-   * written.
+   * Replaces a file atomically and durably. Only its owner can read it, even while it is written.
    */
-  static void writeSecret(Path path, String pem) throws IOException {
-    write(path, pem, "rw-------", Disk.LOCAL);
+  static void write(Path path, String pem) throws IOException {
+    write(path, pem, Disk.LOCAL);
   }
 
-  /** Writes a file with these permissions. {@code disk} renames it and forces its directory. */
-  static void write(Path path, String pem, String permissions, Disk disk) throws IOException {
+  /** As {@link #write(Path, String)}. {@code disk} renames the file and forces its directory. */
+  static void write(Path path, String pem, Disk disk) throws IOException {
     Path unfinished = path.resolveSibling(path.getFileName() + ".new");
     Files.deleteIfExists(unfinished);
     Set<StandardOpenOption> create =
@@ -253,7 +247,7 @@ final class PemFile {
         FileChannel.open(
             unfinished,
             create,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)))) {
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
       ByteBuffer remaining = StandardCharsets.US_ASCII.encode(pem);
       while (remaining.hasRemaining()) {
         file.write(remaining);

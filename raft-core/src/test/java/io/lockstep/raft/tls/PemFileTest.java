@@ -24,7 +24,7 @@ class PemFileTest {
             forced.add(Files.readString(directory.resolve("ca.crt")));
           }
         };
-    PemFile.write(file, "new", "rw-------", disk);
+    PemFile.write(file, "new", disk);
     assertEquals(List.of("new"), forced);
   }
 }

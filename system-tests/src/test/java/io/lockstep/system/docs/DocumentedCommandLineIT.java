@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +88,7 @@ class DocumentedCommandLineIT {
           .until(() -> !up.isAlive() || Files.readString(upLog).contains("Lockstep is up"));
       long millis = (System.nanoTime() - started) / 1_000_000;
       assertTrue(up.isAlive(), () -> read(upLog));
+      assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data)));
       runJavaOfReadme(directory, base);
       for (Path page : pages) {
         runPage(page, Files.createTempDirectory(directory, "page"), base, data);

@@ -179,8 +179,11 @@ class ThreeMachinesIT {
         node=${node#lockstep@}
         unit=/etc/systemd/system/lockstep@.service
         read -r -a command <<< "$(sed -n 's/^ExecStart=//p' $unit | sed "s/%i/$node/g")"
-        install -d -o lockstep "/var/lib/$(sed -n 's/^StateDirectory=//p' $unit)"
-        setsid setpriv --reuid=lockstep --regid=lockstep --clear-groups "${command[@]}" \
+        state=$(sed -n 's|^StateDirectory=|/var/lib/|p' $unit | sed "s| | /var/lib/|; s/%i/$node/")
+        install -d -o lockstep $state
+        export STATE_DIRECTORY=${state/ /:} INVOCATION_ID=1
+        setsid sh -c 'SYSTEMD_EXEC_PID=$$ exec "$@"' systemd \\
+          setpriv --reuid=lockstep --regid=lockstep --clear-groups "${command[@]}" \
           > NODE.log 2>&1 < /dev/null &
         echo $! > NODE.pid
         """
