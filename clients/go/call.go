@@ -41,6 +41,7 @@ type call struct {
 	route        route
 	maybeApplied bool
 	failures     map[route]error
+	metPlainPort bool
 	lastRefusal  *Error
 	endTurn      func() // lets the next call connect; or is nil
 }
@@ -144,6 +145,7 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 			break
 		}
 		k.failures[k.route] = err
+		k.metPlainPort = k.metPlainPort || errors.As(err, new(tls.RecordHeaderError))
 		pause := func(d time.Duration) { sleep(ctx, min(d, lastStart-c.now())) }
 		switch {
 		case k.isHedge && !errors.Is(err, ErrLost):
@@ -234,6 +236,9 @@ func (k *call) giveUp(ctx context.Context) error {
 	}
 	e := &Error{Code: "unreachable", Outcome: k.outcome(), cause: ErrUnavailable}
 	remedy := "check the endpoints, and that the nodes run"
+	if k.metPlainPort {
+		remedy = "if the port has no TLS, write the endpoint with http://, which encrypts nothing"
+	}
 	var tried []string
 	for route, err := range k.failures {
 		tried = append(tried, fmt.Sprintf("%v (%v)", route, err))

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -152,4 +154,35 @@ func TestReleaseAttemptGetsAThirdOfTheGrantsTime(t *testing.T) {
 	}, WithTimeout(time.Hour), func(c *config.Config) { c.Now = func() time.Duration { return 0 } })
 	wantError(t, c.WithLock(t.Context(), "name", noWork), nil)
 	wantEqual(t, limit.Load(), "10000ms")
+}
+
+func TestHTTPSAtAPlainPortSaysToWriteHTTP(t *testing.T) {
+	listener := must(net.Listen("tcp", "127.0.0.1:0"))
+	defer listener.Close()
+	go func() {
+		for connection, err := listener.Accept(); err == nil; connection, err = listener.Accept() {
+			io.WriteString(connection, "HTTP/1.1 400 No\r\n\r\n")
+			io.Copy(io.Discard, connection)
+			connection.Close()
+		}
+	}()
+	c := clientOf(t, "https://"+listener.Addr().String(), WithTimeout(2*time.Second))
+	if err := errorOf(c.Get(t.Context(), "a")); !strings.Contains(fmt.Sprint(err), "write the endpoint with http://") {
+		t.Fatal(err)
+	}
+}
+
+func TestBodyWithAStringThatIsNotUTF8IsRefused(t *testing.T) {
+	var requests atomic.Int32
+	c := onMock(t, func(http.ResponseWriter, *http.Request) { requests.Add(1) })
+	put := func(value string) error {
+		return errorOf(c.Do(t.Context(), Request{Method: "POST", Path: "/v1/txn", Body: map[string]string{"value": value}}))
+	}
+	for _, value := range []string{"sch\xf6n", "\\\xf6"} {
+		if err := put(value); !strings.Contains(fmt.Sprint(err), "value_base64") {
+			t.Errorf("%q gave %v", value, err)
+		}
+	}
+	wantEqual(t, requests.Load(), 0)
+	wantError(t, put("\ufffd and \\ufffd"), nil)
 }

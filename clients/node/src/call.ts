@@ -49,6 +49,7 @@ export class Call {
   #lastRefusal: LockstepError | undefined;
   #route: Route;
   #maybeApplied = false;
+  #metPlainPort = false;
   #moves = 0;
   #logins = 0;
 
@@ -157,6 +158,7 @@ export class Call {
     }
     throwIfStopped(this.#message.signal, this.outcome);
     this.#failures.set(describeRoute(route), error);
+    this.#metPlainPort ||= isOfPlainPort(error);
     this.#lastRefusal = refusal ?? this.#lastRefusal;
     if (!refusal || isOfOneNode(refusal)) {
       if (this.request.renewal) routes.clearRenewalRoute(route);
@@ -215,6 +217,8 @@ export class Call {
       remedy =
         "Check that each endpoint is a Lockstep node, or a proxy that reaches one and passes the " +
         "headers Lockstep-*.";
+    } else if (this.#metPlainPort) {
+      remedy = "If the port has no TLS, write the endpoint with http://, which encrypts nothing.";
     }
     throw new LockstepError(
       isForeign ? "bad-response" : "unreachable",
@@ -228,6 +232,12 @@ function isOfOneNode({ status, code }: LockstepError): boolean {
   return (
     [408, 502, 503, 504].includes(status) || ["answers-full", "too-many-connections"].includes(code)
   );
+}
+
+/** OpenSSL reports a response in plain HTTP with one of these codes. */
+function isOfPlainPort(error: unknown): boolean {
+  const { code = "" } = error as NodeJS.ErrnoException;
+  return /^(EPROTO|ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG))$/.test(code);
 }
 
 function encode(request: Request): Message {

@@ -9,6 +9,9 @@ import type { ClientOptions } from "./types.js";
 
 const DEFAULT_ENDPOINTS = "127.0.0.1:8400,127.0.0.1:8401,127.0.0.1:8402";
 
+/** Only the spelling counts, because the result of a look-up can change. */
+const LOOPBACK = /^(localhost|127(\.(25[0-5]|2[0-4]\d|1?\d?\d)){3}|\[[0:]*:0*1\])(:\d+)?\/?$/i;
+
 /** The option with which tests replace the clock and the DNS. The package does not export it. */
 export const SYSTEM = Symbol("system");
 
@@ -54,8 +57,10 @@ export function readSettings(options: ClientOptions & { [SYSTEM]?: Partial<Syste
   if (keepOrder !== "true" && keepOrder !== "false")
     throw new TypeError(`LOCKSTEP_KEEP_ORDER is "${keepOrder}". Give true or false.`);
   const urls = String(endpoints).match(/[^\s,]+/g) ?? [""];
+  const hasToken = Boolean(token) || Boolean(tokenFile);
+  const prefersTls = (url: string) => Boolean(certificates) || (hasToken && !LOOPBACK.test(url));
   return {
-    endpoints: urls.map((url) => parseEndpoint(url, certificates ? "https" : "http")),
+    endpoints: urls.map((url) => parseEndpoint(url, prefersTls(url) ? "https" : "http")),
     credentials: new Credentials(token, tokenFile, certificates),
     timeoutMs: checkRange("timeoutMs", options.timeoutMs ?? 10_000, 100, 86_400_000),
     owner,

@@ -6,13 +6,54 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Credentials } from "../src/credentials.js";
 import { readSettings } from "../src/settings.js";
+import { connect, mockEndpoint } from "./support.js";
 
 test("endpoints in other spellings give the same URLs", () => {
   const settings = readSettings({
     endpoints: "\ufeff a:1 , HTTPS://b/,[::1]:2,\r\n",
     certificates: "",
+    token: "",
+    tokenFile: "",
   });
   assert.equal(settings.endpoints.join(" "), "http://a:1/ https://b/ http://[::1]:2/");
+});
+
+test("a token means HTTPS for an endpoint without a scheme, except at loopback", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const tokenFile = join(folder, "token");
+  writeFileSync(tokenFile, "secret");
+  const protocols = {
+    "https:": [
+      "a:1",
+      "10.0.0.1:1",
+      "[1::1]:1",
+      "localhost.example:1",
+      "127.0.0.1.example:1",
+      "0.0.0.0:1",
+    ],
+    "http:": [
+      "LocalHost:1",
+      "127.0.0.1:1",
+      "127.8.9.255:1",
+      "[::1]:1",
+      "[0:0:0:0:0:0:0:1]:1",
+      "http://a:1",
+    ],
+  };
+  for (const [protocol, endpoints] of Object.entries(protocols)) {
+    for (const source of [{ token: "secret" }, { tokenFile }]) {
+      for (const url of readSettings({ endpoints, certificates: "", ...source }).endpoints) {
+        assert.equal(url.protocol, protocol, url.host);
+      }
+    }
+  }
+});
+
+test("HTTPS at a plain port says to write http://", async (t) => {
+  const endpoints = `https://${await mockEndpoint(t, (_, response) => response.end())}`;
+  const [{ kv }] = connect(t, { endpoints, timeoutMs: 2000 });
+  await assert.rejects(kv.get("a"), /write the endpoint with http:/);
 });
 
 test("an invalid endpoint is refused without its password", () => {

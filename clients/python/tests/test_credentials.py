@@ -1,7 +1,9 @@
 """Tokens and certificates that change while the client runs."""
 
+import contextlib
 import queue
 import shutil
+import socketserver
 import ssl
 import subprocess
 import tempfile
@@ -11,7 +13,26 @@ from pathlib import Path
 
 import lockstep
 from proxy import Proxy
-from support import BOUND, TTL, NodeTestCase, ScriptedNode, wait_until
+from support import BOUND, TTL, NodeTestCase, ScriptedNode, TestCase, wait_until
+
+
+class PlainPortTest(TestCase):
+    def test_https_at_a_plain_port_says_to_write_http(self):
+        class Refusal(socketserver.StreamRequestHandler):
+            def handle(self):
+                with contextlib.suppress(ConnectionError):
+                    self.wfile.write(b"HTTP/1.1 400 No\r\n\r\n")
+                    self.rfile.read()
+
+        with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Refusal) as server:
+            threading.Thread(target=server.serve_forever, daemon=True).start()
+            client = self.connect(f"https://127.0.0.1:{server.server_address[1]}", timeout=2)
+            try:
+                with self.assertRaisesRegex(lockstep.UnavailableError, "endpoint with http://"):
+                    client.kv.get("a")
+            finally:
+                client.close()
+                server.shutdown()
 
 
 class FolderTestCase(NodeTestCase):

@@ -15,6 +15,36 @@ from lockstep._settings import read_settings
 
 
 class SettingsTest(unittest.TestCase):
+    def test_token_means_https_for_an_endpoint_without_a_scheme_except_at_loopback(self):
+        remote = [
+            "a:1",
+            "10.0.0.1:1",
+            "[1::1]:1",
+            "localhost.example:1",
+            "127.0.0.1.example:1",
+            "0.0.0.0:1",
+        ]
+        plain = [
+            "LocalHost:1",
+            "127.0.0.1:1",
+            "127.8.9.255:1",
+            "[::1]:1",
+            "[0:0:0:0:0:0:0:1]:1",
+            "http://a:1",
+        ]
+        with tempfile.NamedTemporaryFile("w") as file:
+            print("secret", file=file, flush=True)
+            for environment, options in (
+                ({}, {"token": "secret"}),
+                ({}, {"token": lambda: "secret"}),
+                ({}, {"token_file": file.name}),
+                ({"LOCKSTEP_AUTH_TOKEN": "secret"}, {}),
+                ({"LOCKSTEP_AUTH_TOKEN_FILE": file.name}, {}),
+            ):
+                nodes = read_settings(environment, remote + plain, **options).endpoints
+                secure = [node.url for node in nodes if node.secure]
+                self.assertEqual([f"https://{url}" for url in remote], secure)
+
     def test_other_spellings_give_the_same_endpoints(self):
         text = "\ufeff HTTP://a:1/ , b:2,,[::1]:3,https://c\r\n"
         endpoints = read_settings({"LOCKSTEP_ENDPOINTS": text}).endpoints
@@ -26,7 +56,7 @@ class SettingsTest(unittest.TestCase):
     def test_arguments_override_the_environment(self):
         environment = {"LOCKSTEP_ENDPOINTS": "a:1", "LOCKSTEP_AUTH_TOKEN": "old"}
         settings = read_settings(environment, ["b:2"], token=" secret\n")
-        self.assertEqual(("http://b:2", "secret"), (settings.endpoints[0].url, settings.token))
+        self.assertEqual(("https://b:2", "secret"), (settings.endpoints[0].url, settings.token))
         self.assertNotIn("secret", repr(settings))
 
     def test_wrong_variable_is_named(self):

@@ -10,12 +10,16 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"lockstep.invalid/lockstep/clients/go/internal/clock"
 )
+
+// Only the spelling of a host counts, because the result of a look-up can change.
+var loopback = regexp.MustCompile(`^(localhost|127(\.(25[0-5]|2[0-4]\d|1?\d?\d)){3}|\[[0:]*:0*1\])(:\d+)?/?$`)
 
 // Config has the settings of a client. Only tests replace Now and LookUp.
 type Config struct {
@@ -94,10 +98,10 @@ func (c Config) parseEndpoint(text string) (*url.URL, error) {
 	case strings.Contains(text, "@"):
 		return nil, errors.New("a URL has a user or password: remove it, and use a token")
 	case strings.Contains(text, "://"):
-	case c.Certificates == "":
-		text = "http://" + text
-	default:
+	case c.Certificates != "", c.Token+c.TokenFile != "" && !loopback.MatchString(strings.ToLower(text)):
 		text = "https://" + text
+	default:
+		text = "http://" + text
 	}
 	u, err := url.Parse(strings.TrimSuffix(text, "/"))
 	if err != nil || u.Hostname() == "" || u.Path+u.RawQuery+u.Fragment != "" {

@@ -9,11 +9,29 @@ import (
 )
 
 func TestEndpointsInOtherSpellingsGiveTheSameURLs(t *testing.T) {
-	t.Setenv("LOCKSTEP_CERTS", "")
+	for _, name := range []string{"LOCKSTEP_CERTS", "LOCKSTEP_AUTH_TOKEN", "LOCKSTEP_AUTH_TOKEN_FILE"} {
+		t.Setenv(name, "")
+	}
 	t.Setenv("LOCKSTEP_ENDPOINTS", "\ufeff a:1 , HTTPS://b/,[::1]:2,\r\n")
 	urls, err := FromEnvironment().Validate()
 	if got := fmt.Sprint(urls); got != "[http://a:1 https://b:443 http://[::1]:2]" {
 		t.Error(got, err)
+	}
+}
+
+func TestTokenMeansHTTPSForAnEndpointWithoutASchemeExceptAtLoopback(t *testing.T) {
+	schemes := map[string][]string{
+		"https": {"a:1", "10.0.0.1:1", "[1::1]:1", "localhost.example:1", "127.0.0.1.example:1", "0.0.0.0:1"},
+		"http":  {"LocalHost:1", "127.0.0.1:1", "127.8.9.255:1", "[::1]:1", "[0:0:0:0:0:0:0:1]:1", "http://a:1"},
+	}
+	for want, texts := range schemes {
+		for _, text := range texts {
+			for _, c := range []Config{{Token: "secret"}, {TokenFile: "token"}} {
+				if u, err := c.parseEndpoint(text); err != nil || u.Scheme != want {
+					t.Error(text, u, err)
+				}
+			}
+		}
 	}
 }
 

@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from ._answers import ForeignResponseError
 from ._attempt import Attempt, Reader
-from ._channel import NO_SOCKET, TIMED_OUT, UNTRUSTED, NetworkError
+from ._channel import NO_SOCKET, TIMED_OUT, TLS_FAILED, UNTRUSTED, NetworkError
 from ._cluster import REPLACED, OlderClusterError
 from ._credentials import Credentials
 from ._deadline import Deadline
@@ -273,6 +273,10 @@ class Call:
             )
             return kind("bad-response", message, self._outcome(), self._foreign_status)
         remedy = "Check the endpoints, and that the nodes run."
+        if TLS_FAILED in self._failures.values():
+            remedy = (
+                "If the port has no TLS, write the endpoint with http://, which encrypts nothing."
+            )
         if NO_SOCKET in self._failures.values():
             remedy = "Raise the limit of open files, or use fewer."
         if UNTRUSTED in self._failures.values():

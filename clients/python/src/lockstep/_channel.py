@@ -23,6 +23,7 @@ from ._deadline import Deadline
 T = TypeVar("T")
 
 TIMED_OUT = "timed out"
+TLS_FAILED = "TLS failed"
 UNTRUSTED = "the client does not trust its certificate"
 BROKEN = "no complete response"
 CANNOT_CONNECT = "cannot connect"
@@ -169,5 +170,5 @@ def _describe(error: OSError, otherwise: str) -> str:
     if isinstance(error, ssl.SSLCertVerificationError):
         return UNTRUSTED
     if isinstance(error, ssl.SSLError) and otherwise == CANNOT_CONNECT:
-        return "TLS failed; the node may use plain http"
+        return TLS_FAILED
     return otherwise

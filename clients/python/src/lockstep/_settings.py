@@ -14,6 +14,10 @@ from ._encoding import Duration, seconds, trim
 
 _DEFAULT_ENDPOINTS = "127.0.0.1:8400,127.0.0.1:8401,127.0.0.1:8402"
 _URL = re.compile(r"https?://([\w-]+(\.[\w-]+)*\.?|\[[\da-f:.]+\])(:\d+)?/?", re.ASCII | re.I)
+# Only the spelling counts, because the result of a look-up can change.
+_LOOPBACK = re.compile(
+    r"(localhost|127(\.(25[0-5]|2[0-4]\d|1?\d?\d)){3}|\[[0:]*:0*1\])(:\d+)?/?", re.ASCII | re.I
+)
 
 Token = str | Callable[[], str]
 FilePath = str | os.PathLike[str]
@@ -56,8 +60,9 @@ def read_settings(
         endpoints = ",".join(endpoints)
     urls_setting, urls = _choose("endpoints", endpoints, "LOCKSTEP_ENDPOINTS", environment)
     folder_setting, folder = _choose("certificates", certificates, "LOCKSTEP_CERTS", environment)
+    source = _token(token, token_file, environment)
     nodes = tuple(
-        _endpoint(urls_setting, trim(url), "http" if folder is None else "https")
+        _endpoint(urls_setting, trim(url), has_tls=folder is not None, has_token=source is not None)
         for url in (_DEFAULT_ENDPOINTS if urls is None else urls).split(",")
         if trim(url)
     )
@@ -72,7 +77,6 @@ def read_settings(
     keep_order = trim(environment.get("LOCKSTEP_KEEP_ORDER", "")).lower() or "false"
     if keep_order not in ("true", "false"):
         raise ValueError(f"LOCKSTEP_KEEP_ORDER is {keep_order!r}. Give true or false.")
-    source = _token(token, token_file, environment)
     return Settings(
         nodes,
         tls,
@@ -110,10 +114,11 @@ def _token(
     return source if source.path.is_file() else source.first
 
 
-def _endpoint(setting: str, text: str, default_scheme: str) -> Endpoint:
+def _endpoint(setting: str, text: str, *, has_tls: bool, has_token: bool) -> Endpoint:
     if "@" in text:
         raise ValueError(f"{setting} contains a user or password. Remove it, and use a token.")
-    url = text if "://" in text else f"{default_scheme}://{text}"
+    scheme = "https" if has_tls or (has_token and not _LOOPBACK.fullmatch(text)) else "http"
+    url = text if "://" in text else f"{scheme}://{text}"
     invalid = ValueError(f"{setting} has the invalid URL {text!r}. Write http[s]://HOST:PORT.")
     try:
         parts = urlsplit(url)

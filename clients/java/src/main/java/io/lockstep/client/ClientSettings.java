@@ -16,7 +16,8 @@ public interface ClientSettings {
   Duration timeout();
 
   /**
-   * Returns the same settings for a client that uses only one node.
+   * Returns the same settings for a client that uses only one node. A URL without a scheme means
+   * HTTPS if another endpoint has that scheme, or if the token would leave the machine.
    *
    * @throws IllegalArgumentException if the URL is not valid
    */

@@ -168,7 +168,11 @@ public interface Lockstep extends AutoCloseable {
 
     private Builder() {}
 
-    /** Sets the URLs of the nodes, such as {@code https://n1.example:8400}. */
+    /**
+     * Sets the URLs of the nodes, such as {@code https://n1.example:8400}. One without a scheme
+     * means HTTPS if the client has certificates, or if it has a token and the host is not {@code
+     * localhost} or a loopback address. Otherwise it means HTTP.
+     */
     public Builder endpoints(String... urls) {
       return endpoints(List.of(urls));
     }

@@ -5,6 +5,7 @@ import io.lockstep.cli.common.PrivateFile;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ClientSettings;
 import io.lockstep.client.Json;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
@@ -78,13 +79,29 @@ public final class DebugCommand extends AdminCommand {
     if (archive.nodes().isEmpty()) {
       throw failures.stream().filter(e -> e.status() != 0).findFirst().orElse(failures.get(0));
     }
-    boolean tls = networkSettings().endpoints().stream().anyMatch(url -> url.startsWith("https:"));
     for (Json member : archive.missingMembers()) {
       String url = member.text("client", "");
-      // A token that was meant for TLS must not travel without it.
-      if (url.startsWith("https:") || url.startsWith("http:") && !tls) {
+      if (url.startsWith("http:") && !allowsPlainHttp(url)) {
+        archive.addProblem(url + " has no TLS: to ask it all the same, add it to --endpoints");
+      } else if (!url.isEmpty()) {
         collect(url);
       }
+    }
+  }
+
+  /** A token crosses the network without TLS only if the user's own endpoints all say so. */
+  private boolean allowsPlainHttp(String url) {
+    List<String> own = networkSettings().endpoints();
+    return own.stream().noneMatch(endpoint -> endpoint.startsWith("https:"))
+        && (isPlainByDefault(url) || !own.stream().allMatch(this::isPlainByDefault));
+  }
+
+  private boolean isPlainByDefault(String url) {
+    try {
+      ClientSettings unstated = networkSettings().withEndpoint(url.replaceFirst("^http://", ""));
+      return unstated.endpoints().get(0).startsWith("http:");
+    } catch (IllegalArgumentException invalid) {
+      return false;
     }
   }
 

@@ -57,8 +57,11 @@ final class EtcdOptions {
     if (tls && url.toLowerCase(Locale.ROOT).contains("http://")) {
       throw CommandException.usage("with certificates for etcd, begin ENDPOINT with https://");
     }
-    Lockstep.Builder builder =
-        Lockstep.builder().environment(Map.of()).withoutLogging().endpoints(url).timeout(timeout);
+    Lockstep.Builder builder = builder(url).timeout(timeout);
+    if (user != null) {
+      // The password needs the scheme that a token would get.
+      builder.endpoints(builder(url).tokenSupplier(() -> "").settings().endpoints());
+    }
     ClientSettings checked = builder.settings();
     SourceTls.Settings files =
         new SourceTls.Settings("etcd", authority, certificate, key, null, null);
@@ -68,6 +71,10 @@ final class EtcdOptions {
   /** Whether the import needs credentials for etcd. Without them, anybody can read its keys. */
   boolean authenticates() {
     return user != null || certificate != null;
+  }
+
+  private static Lockstep.Builder builder(String url) {
+    return Lockstep.builder().environment(Map.of()).withoutLogging().endpoints(url);
   }
 
   /** The body of {@code auth/authenticate}; null without a user. */

@@ -86,6 +86,15 @@ class CommonOptionsTest {
   }
 
   @Test
+  void tokenFromTheFileMeansHttpsExceptAtLoopback() throws Exception {
+    write("client.properties", "endpoints=a:1,localhost:2,http://b:3\nauth-token-file=token");
+    write("token", "from-file");
+
+    assertEquals(
+        List.of("https://a:1", "http://localhost:2", "http://b:3"), settings().endpoints());
+  }
+
+  @Test
   void fileFromWindowsGivesTheSameSettings() throws Exception {
     String text = "# cluster\r\n Endpoints = a:1, b:2 \r\n\r\n";
     Path file = write("client.properties", "\uFEFF" + text);

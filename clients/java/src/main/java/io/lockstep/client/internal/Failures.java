@@ -23,12 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
   static final String RATE_LIMITED = "rate-limited";
   private static final String UNTRUSTED = "the client does not trust its certificate";
+  private static final String HANDSHAKE_FAILED = "the TLS handshake failed";
+  private static final String TLS_FAILED = "TLS failed";
 
   private final Map<Route, String> reasons = new LinkedHashMap<>();
   private @Nullable LockstepException lastProblem;
   private @Nullable IOException lastFailure;
   private @Nullable Response lastForeign;
   private boolean onlyExhausted = true;
+  private boolean tlsFailed;
 
   /** Returns whether the same request can succeed when the cluster has recovered. */
   static boolean isTemporary(LockstepException error) {
@@ -53,10 +56,12 @@ final class Failures {
     if (failure instanceof ForeignResponse foreign) {
       lastForeign = foreign.response;
     }
+    String reason = describe(failure);
+    tlsFailed |= reason.equals(TLS_FAILED) || reason.equals(HANDSHAKE_FAILED);
     // The last attempt of a call often ends only because the call has no time left.
     if (!(failure instanceof SocketTimeoutException
         && ClusterGuard.REPLACED.equals(reasons.get(route)))) {
-      reasons.put(route, describe(failure));
+      reasons.put(route, reason);
     }
   }
 
@@ -104,12 +109,17 @@ final class Failures {
               + " reaches one and passes the headers Lockstep-*.";
       return LockstepException.of(lastForeign, Json.object(), outcome, message);
     }
-    String remedy =
-        reasons.containsValue(UNTRUSTED)
-            ? "Give the cluster's ca.crt, and use a host name that the node's certificate has."
-            : "Check the endpoints, and that the nodes run.";
-    String message = "No node responded: " + tried + ". " + remedy;
+    String message = "No node responded: " + tried + ". " + remedy();
     return new UnavailableException("unreachable", outcome, 0, message, lastFailure);
+  }
+
+  private String remedy() {
+    if (reasons.containsValue(UNTRUSTED)) {
+      return "Give the cluster's ca.crt, and use a host name that the node's certificate has.";
+    }
+    return tlsFailed
+        ? "If the port has no TLS, write the endpoint with http://, which encrypts nothing."
+        : "Check the endpoints, and that the nodes run.";
   }
 
   private static String describe(IOException failure) {
@@ -124,9 +134,9 @@ final class Failures {
     } else if (causedBy(failure, CertificateException.class)) {
       return UNTRUSTED;
     } else if (failure instanceof SSLHandshakeException) {
-      return "the TLS handshake failed";
+      return HANDSHAKE_FAILED;
     } else if (causedBy(failure, SSLException.class)) {
-      return "TLS failed; the node may use plain http";
+      return TLS_FAILED;
     }
     return "the connection closed without a complete response";
   }

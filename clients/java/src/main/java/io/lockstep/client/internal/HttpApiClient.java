@@ -57,8 +57,7 @@ record HttpApiClient(Api api) implements HttpApi {
       if (header.equalsIgnoreCase("Request-Timeout")) {
         throw new IllegalArgumentException("The client sets Request-Timeout. Use timeout instead.");
       }
-      if (header.equalsIgnoreCase("Authorization")
-          && (api.settings().token() != null || api.settings().tokenSource() != null)) {
+      if (header.equalsIgnoreCase("Authorization") && api.settings().hasToken()) {
         throw new IllegalArgumentException(
             "The client's token would replace your Authorization. Use a client without a token.");
       }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,12 @@ public record Settings(
   private static final List<String> DEFAULT_ENDPOINTS =
       List.of("127.0.0.1:8400", "127.0.0.1:8401", "127.0.0.1:8402");
 
+  /** Only the spelling counts, because the result of a look-up can change. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile(
+          "(localhost|127(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}|\\[[0:]*:0*1])(:\\d+)?/?",
+          Pattern.CASE_INSENSITIVE);
+
   /** Returns a builder without any setting. */
   public static Builder builder() {
     return new Builder();
@@ -60,7 +67,7 @@ public record Settings(
   @Override
   public Settings withEndpoint(String url) {
     return new Settings(
-        List.of(parseEndpoint(url, usesTls() ? "https" : "http")),
+        List.of(parseEndpoint(url, usesTls(), hasToken())),
         certificates,
         token,
         tokenSource,
@@ -96,6 +103,10 @@ public record Settings(
         false);
   }
 
+  boolean hasToken() {
+    return token != null || tokenSource != null;
+  }
+
   boolean usesTls() {
     for (String endpoint : endpoints) {
       if (endpoint.startsWith("https:")) {
@@ -129,10 +140,7 @@ public record Settings(
 
     private Builder() {}
 
-    /**
-     * Sets the endpoints. An item may hold several, separated by commas. One without a scheme uses
-     * https if the client has certificates, else http.
-     */
+    /** Sets the endpoints. An item may hold several, separated by commas. */
     public Builder endpoints(List<String> urls) {
       this.endpoints = List.copyOf(urls);
       return this;
@@ -258,8 +266,10 @@ public record Settings(
         String listed = variable(environment, "LOCKSTEP_ENDPOINTS");
         urls = listed == null ? DEFAULT_ENDPOINTS : List.of(listed);
       }
+      boolean hasTls = folder != null || sslContext != null;
+      boolean hasToken = secret != null || tokenSupplier != null;
       return new Settings(
-          parseEndpoints(urls, folder == null && sslContext == null ? "http" : "https"),
+          parseEndpoints(urls, hasTls, hasToken),
           folder,
           secret == null ? null : parseToken(secret),
           file == null ? tokenSupplier : following(file),
@@ -322,12 +332,12 @@ public record Settings(
     return token;
   }
 
-  private static List<String> parseEndpoints(List<String> items, String defaultScheme) {
+  private static List<String> parseEndpoints(List<String> items, boolean hasTls, boolean hasToken) {
     List<String> endpoints = new ArrayList<>();
     for (String item : items) {
       for (String url : item.split(",", -1)) {
         if (!url.isBlank()) {
-          endpoints.add(parseEndpoint(url.strip(), defaultScheme));
+          endpoints.add(parseEndpoint(url.strip(), hasTls, hasToken));
         }
       }
     }
@@ -337,15 +347,16 @@ public record Settings(
     return List.copyOf(endpoints);
   }
 
-  private static String parseEndpoint(String url, String defaultScheme) {
+  private static String parseEndpoint(String url, boolean hasTls, boolean hasToken) {
     if (url.contains("@")) {
       throw new IllegalArgumentException(
           "An endpoint contains a user or password. Remove it, and use a token instead.");
     }
     String advice = "The endpoint '" + url + "' is not valid. Write it as http[s]://HOST:PORT.";
+    boolean prefersTls = hasTls || (hasToken && !LOOPBACK.matcher(url).matches());
     URI uri;
     try {
-      uri = new URI(url.contains("://") ? url : defaultScheme + "://" + url);
+      uri = new URI(url.contains("://") ? url : (prefersTls ? "https://" : "http://") + url);
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException(advice, e);
     }

@@ -258,6 +258,21 @@ class ConnectionsTest {
     assertThrows(IllegalArgumentException.class, () -> writeOnce().header("Accept", "a\r\nb: c"));
   }
 
+  @Test
+  void httpsAtAPlainPortSaysToWriteHttp() throws Exception {
+    try (SocketNode node =
+            new SocketNode(
+                connection -> {
+                  SocketNode.write(connection, "HTTP/1.1 400 No\r\nContent-Length: 0\r\n\r\n");
+                  connection.getInputStream().readAllBytes();
+                });
+        Api api = connect("https://127.0.0.1:" + node.port())) {
+      String message = failure(api, writeOnce()).getMessage();
+
+      assertTrue(message.contains("write the endpoint with http://"), message);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"http, PUT http://127.0.0.9:1/v1/kv/a HTTP", "https, CONNECT 127.0.0.9:1 HTTP"})
   void proxyOfTheJvmGetsTheRequest(String scheme, String start) throws Exception {

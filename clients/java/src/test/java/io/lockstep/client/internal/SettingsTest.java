@@ -5,13 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsTest {
+  @TempDir Path folder;
+
   @Test
   void variablesFillMissingSettingsInAnySpelling() {
     Settings settings =
@@ -35,8 +42,49 @@ class SettingsTest {
             .token("mine")
             .build(Map.of("LOCKSTEP_ENDPOINTS", "b:2", "LOCKSTEP_AUTH_TOKEN", "other"));
 
-    assertEquals(List.of("http://a:1"), settings.endpoints());
+    assertEquals(List.of("https://a:1"), settings.endpoints());
     assertEquals("mine", settings.token());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a:1",
+        "10.0.0.1:1",
+        "[1::1]:1",
+        "localhost.example:1",
+        "127.0.0.1.example:1",
+        "0.0.0.0:1"
+      })
+  void otherHostWithoutASchemeMeansHttpsOnlyWithAToken(String url) throws IOException {
+    for (Settings settings : withEachSourceOfAToken(url + ",http://" + url)) {
+      assertEquals(List.of("https://" + url, "http://" + url), settings.endpoints());
+    }
+    for (Settings settings : withEachSourceOfAToken("localhost:1")) {
+      assertEquals(List.of("https://" + url), settings.withEndpoint(url).endpoints());
+    }
+    Settings anonymous = Settings.builder().build(Map.of("LOCKSTEP_ENDPOINTS", url));
+    assertEquals(List.of("http://" + url), anonymous.endpoints());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"LocalHost:1", "127.0.0.1:1", "127.8.9.255:1", "[::1]:1", "[0:0:0:0:0:0:0:1]:1"})
+  void loopbackWithoutASchemeMeansHttpAlsoWithAToken(String url) throws IOException {
+    for (Settings settings : withEachSourceOfAToken(url)) {
+      assertEquals(List.of("http://" + url), settings.endpoints());
+    }
+  }
+
+  private List<Settings> withEachSourceOfAToken(String urls) throws IOException {
+    Path file = Files.writeString(folder.resolve("token"), "secret");
+    Supplier<Settings.Builder> builder = () -> Settings.builder().endpoints(List.of(urls));
+    return List.of(
+        builder.get().token("secret").build(Map.of()),
+        builder.get().tokenFile(file).build(Map.of()),
+        builder.get().tokenSupplier(() -> "secret").build(Map.of()),
+        builder.get().build(Map.of("LOCKSTEP_AUTH_TOKEN", "secret")),
+        builder.get().build(Map.of("LOCKSTEP_AUTH_TOKEN_FILE", file.toString())));
   }
 
   @ParameterizedTest
