@@ -2,6 +2,7 @@ package io.lockstep.client;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /** An election and the settings of a candidate. Each setter returns a new, immutable object. */
@@ -13,7 +14,7 @@ public interface Election {
   @FunctionalInterface
   interface Task {
     /** Does the work. It must return soon after an interrupt. */
-    void lead(Leadership leadership) throws InterruptedException;
+    void lead(Leadership leadership) throws Exception;
   }
 
   /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
@@ -68,6 +69,7 @@ public interface Election {
    * <p>If the task ends without such a doubt, the client resigns, and this method returns or throws
    * the task's exception.
    *
+   * @throws CompletionException if the task threw a checked exception, which is the cause
    * @throws InterruptedException if this thread is interrupted; the task has ended by then
    */
   void run(Task task) throws InterruptedException;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Describes a request for a lock. It is immutable: each setter returns a new builder.
@@ -16,7 +17,7 @@ public interface LockBuilder {
   @FunctionalInterface
   interface Task {
     /** Does the work. It must return soon after an interrupt. */
-    void run(Grant grant) throws InterruptedException;
+    void run(Grant grant) throws Exception;
   }
 
   /**
@@ -27,7 +28,7 @@ public interface LockBuilder {
   @FunctionalInterface
   interface Computation<T> {
     /** Does the work. It must return soon after an interrupt. */
-    T call(Grant grant) throws InterruptedException;
+    T call(Grant grant) throws Exception;
   }
 
   /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
@@ -134,6 +135,8 @@ public interface LockBuilder {
    * @throws BusyException when the wait is over; the task has not run
    * @throws GrantLostException if the lock was in doubt or lost before its release, even if the
    *     task returned; the cause is the task's exception, if there was one
+   * @throws CompletionException if the task threw a checked exception, which is the cause; an
+   *     unchecked one passes as it is
    * @throws InterruptedException if this thread is interrupted; the task has ended by then
    */
   default void run(Duration wait, Task task) throws InterruptedException {
@@ -151,7 +154,8 @@ public interface LockBuilder {
 
   /**
    * Starts {@link #run} on a thread of the client. The future completes after the release, or fails
-   * with the exception of {@code run}.
+   * with the exception of {@code run}. The cause that {@code get} and {@code join} report for a
+   * failed task is the task's own exception, checked or not.
    *
    * <p>If you cancel or complete this future, also with a timeout, the client leaves the queue or
    * interrupts the task. It keeps the lock until the task has ended, which can be after the end of

@@ -2,6 +2,7 @@ package io.lockstep.client;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
 /** Describes work that one client does in each period. Each setter returns a new object. */
 public interface Once {
@@ -9,7 +10,7 @@ public interface Once {
   @FunctionalInterface
   interface Task {
     /** Does the work. It must return soon after an interrupt. */
-    void run(Claim claim) throws InterruptedException;
+    void run(Claim claim) throws Exception;
   }
 
   /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
@@ -45,6 +46,7 @@ public interface Once {
    *
    * @return false if another client runs the work, or has done it
    * @throws GrantLostException if the claim was in doubt or lost
+   * @throws CompletionException if the task threw a checked exception, which is the cause
    * @throws UnavailableException if no node responds; after the task, the client keeps trying to
    *     complete the period
    */

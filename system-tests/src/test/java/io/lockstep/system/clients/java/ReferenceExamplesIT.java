@@ -38,6 +38,8 @@ public class ReferenceExamplesIT {
   private static final String PROGRAM =
       """
       import io.lockstep.client.*;
+      import java.nio.file.Files;
+      import java.nio.file.Path;
       import java.time.*;
       import java.util.*;
       import java.util.concurrent.*;
