@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
@@ -78,6 +79,8 @@ func (c *Client) send(ctx context.Context, k *call) (response *Response, err err
 		k.content = slices.Clone(raw) // net/http may still read it after a timeout.
 	} else if k.content, err = json.Marshal(k.Body); err != nil {
 		return nil, invalid("cannot encode the body: %v", err)
+	} else if hasReplacedBytes(k.content) {
+		return nil, invalid("a string in the body is not UTF-8: give a []byte, in a field such as value_base64")
 	}
 	timeout := cmp.Or(k.limit, c.config.Timeout)
 	end := c.now() + timeout + k.Wait
@@ -198,6 +201,12 @@ func (c *Client) backoff(ctx context.Context, k *call, round int, left time.Dura
 		left = min(left, time.Until(deadline))
 	}
 	return max(own, min(c.outage.pause(c.now()), max(time.Second, left-time.Second/2)))
+}
+
+// hasReplacedBytes recognizes the escape that json.Marshal writes for a byte that is not UTF-8.
+// It writes the character U+FFFD itself without an escape.
+func hasReplacedBytes(marshaled []byte) bool {
+	return bytes.Contains(bytes.ReplaceAll(marshaled, []byte(`\\`), nil), []byte(`\ufffd`))
 }
 
 func (c *Client) refreshCredentials(maxAge time.Duration) {

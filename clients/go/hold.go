@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -111,7 +112,7 @@ func (c *Client) hold(ctx context.Context, a *acquisition, work Work, options []
 	if a.kind == onceKind {
 		a.header.Set("Lockstep-Owner", Escape(c.config.Owner))
 	} else {
-		a.wait, a.fields["owner"] = forever, c.config.Owner
+		a.wait, a.fields["owner"] = forever, strings.ToValidUTF8(c.config.Owner, "\uFFFD") // It is only a label.
 	}
 	for _, apply := range options {
 		apply(a)

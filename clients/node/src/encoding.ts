@@ -42,6 +42,12 @@ export function isData(value: unknown): value is Data {
 
 /** Returns a copy, so that each retry sends the same bytes. */
 export function toBytes(data: Data): Uint8Array {
+  // Buffer.from would put U+FFFD in its place.
+  if (typeof data === "string" && /\p{Surrogate}/u.test(data)) {
+    throw new TypeError(
+      "A value has half of a surrogate pair, which is not UTF-8. Give a Uint8Array.",
+    );
+  }
   if (isData(data)) return Buffer.from(data);
   throw new TypeError(`A key or value is ${typeof data}. Give a string or a Uint8Array.`);
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { WatchEvent } from "../src/index.js";
-import { connect, onNode } from "./support.js";
+import { connect, mock, onNode } from "./support.js";
 
 async function nextChange(events: AsyncGenerator<WatchEvent, void>): Promise<string> {
   const { value } = await events.next();
@@ -20,6 +20,13 @@ test("writes keep their conditions", onNode, async (t) => {
   assert.equal(await kv.delete(name, { ifRevision }), true);
   assert.equal(await kv.delete(name), false);
   assert.equal(await kv.get(name), undefined);
+});
+
+test("a value with half of a surrogate pair is refused", async (t) => {
+  let requests = 0;
+  const { kv } = await mock(t, (_, response) => response.end(`{"revision":${++requests}}`));
+  await assert.rejects(kv.put("a", "😀".slice(0, 1)), /Give a Uint8Array/);
+  assert.equal(await kv.put("a", "😀\ufffd"), 1n);
 });
 
 test("a list of several pages shows one revision", onNode, async (t) => {

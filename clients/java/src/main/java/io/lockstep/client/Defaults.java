@@ -15,6 +15,17 @@ final class Defaults {
     return Optional.empty();
   }
 
+  static String textToUpdate(String key, Bytes value) {
+    if (!value.isText()) {
+      throw new IllegalStateException(
+          "The value of '"
+              + key
+              + "' is not UTF-8, so the client has not changed it. Call update with"
+              + " Bytes.of(key) and a function on Bytes.");
+    }
+    return value.text();
+  }
+
   @SuppressWarnings("NullAway") // Null is the only value of Void.
   static LockBuilder.Computation<Void> withoutResult(LockBuilder.Task task) {
     Objects.requireNonNull(task, "task");

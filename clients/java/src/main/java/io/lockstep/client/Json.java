@@ -1,6 +1,5 @@
 package io.lockstep.client;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -73,7 +72,7 @@ public final class Json {
 
   /** Parses exactly one value, as {@link #parse(byte[])} does. */
   public static Json parse(String text) {
-    return parse(text.getBytes(StandardCharsets.UTF_8));
+    return parse(Bytes.utf8(text));
   }
 
   /** Sets a field to {@link #of} the value. Java's null adds no field; {@link #NULL} does. */

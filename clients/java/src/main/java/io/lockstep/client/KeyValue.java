@@ -24,7 +24,7 @@ public record KeyValue(
     Optional<String> lease,
     Optional<Stamp> stamp) {
 
-  /** Returns the value, decoded as UTF-8. */
+  /** Decodes the value as {@link Bytes#text} does. To write it back, use {@link #value}. */
   public String text() {
     return value.text();
   }

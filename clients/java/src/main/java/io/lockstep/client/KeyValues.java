@@ -124,11 +124,16 @@ public interface KeyValues {
    */
   Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> function, Condition... guards);
 
-  /** Calls {@link #update(Bytes, Function, Condition...)} with text. */
+  /**
+   * Calls {@link #update(Bytes, Function, Condition...)} with text.
+   *
+   * @throws IllegalStateException if the present value is not UTF-8; the key stays as it is
+   */
   default String update(
       String key, Function<Optional<String>, String> function, Condition... guards) {
-    return update(Bytes.of(key), old -> Bytes.of(function.apply(old.map(Bytes::text))), guards)
-        .text();
+    Function<Optional<Bytes>, Bytes> onBytes =
+        old -> Bytes.of(function.apply(old.map(value -> Defaults.textToUpdate(key, value))));
+    return update(Bytes.of(key), onBytes, guards).text();
   }
 
   /** Deletes a key, and returns whether it existed. */

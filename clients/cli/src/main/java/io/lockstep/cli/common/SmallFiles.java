@@ -2,7 +2,7 @@ package io.lockstep.cli.common;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -12,7 +12,7 @@ public final class SmallFiles {
 
   private SmallFiles() {}
 
-  /** Reads UTF-8, or UTF-16 with a byte-order mark. The result has no such mark. */
+  /** Reads a file as {@link StrictText}. */
   public static String read(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw CommandException.usage(file + " is a directory: give a file");
@@ -24,8 +24,10 @@ public final class SmallFiles {
     if (bytes.length > BYTES_MAX) {
       throw CommandException.usage(file + " has more than 64 KiB: check that it is the right file");
     }
-    boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
-    String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    try {
+      return StrictText.decode(bytes);
+    } catch (CharacterCodingException e) {
+      throw CommandException.usage(file + " has bytes that are not UTF-8: convert it");
+    }
   }
 }

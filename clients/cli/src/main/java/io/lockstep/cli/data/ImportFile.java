@@ -5,12 +5,13 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.StrictText;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,24 +52,23 @@ final class ImportFile {
    * @throws CommandException with the line and the cause if the file is malformed
    */
   static Content read(InputStream in, String name, Bytes prefix) throws IOException {
-    try (JsonParser parser = new JsonFactory().createParser(in)) {
+    try (JsonParser parser = new JsonFactory().createParser(StrictText.reader(in))) {
       ImportFile file = new ImportFile(parser, prefix);
       try {
         file.readDocument();
         return new Content(List.copyOf(file.entries.values()), file.withFlags);
       } catch (IllegalArgumentException e) {
         throw malformed(name, file.line, String.valueOf(e.getMessage()));
-      } catch (JsonProcessingException | CharConversionException e) {
+      } catch (JsonProcessingException e) {
         throw malformed(name, parser.currentLocation().getLineNr(), syntaxError(e));
       }
+    } catch (CharacterCodingException e) {
+      throw Input.notText(name);
     }
   }
 
-  private static String syntaxError(IOException e) {
-    String cause =
-        e instanceof JsonProcessingException json
-            ? json.getOriginalMessage()
-            : String.valueOf(e.getMessage());
+  private static String syntaxError(JsonProcessingException e) {
+    String cause = e.getOriginalMessage();
     if (cause.contains("end-of-input")) {
       return "the file ends in the middle of the JSON; export it again";
     }

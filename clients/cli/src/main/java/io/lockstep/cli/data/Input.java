@@ -3,6 +3,7 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Invocation;
+import io.lockstep.cli.common.StrictText;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.Bytes;
 import java.io.IOException;
@@ -37,6 +38,14 @@ final class Input {
       throw CommandException.usage("an argument has bytes that are not UTF-8: " + remedy);
     }
     return Bytes.of(text);
+  }
+
+  /** The refusal of a file with JSON that {@link StrictText} cannot decode. */
+  static CommandException notText(String name) {
+    return CommandException.usage(
+        name
+            + " has bytes that are not UTF-8: convert it, or put such bytes into \"key_b64\" and"
+            + " \"value_base64\". Nothing was changed");
   }
 
   /** The name of a file in messages. */

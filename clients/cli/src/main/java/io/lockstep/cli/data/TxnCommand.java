@@ -4,12 +4,14 @@ import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.StrictText;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -50,7 +52,9 @@ public final class TxnCommand extends ClusterCommand {
   private Json read() throws IOException {
     byte[] bytes = Input.read(file, invocation(), Input.BODY_BYTES_MAX);
     try {
-      return Json.parse(bytes);
+      return Json.parse(StrictText.decode(bytes));
+    } catch (CharacterCodingException e) {
+      throw Input.notText(Input.name(file));
     } catch (IllegalArgumentException e) {
       // Jackson names the start of an open bracket in words that are meant for programmers.
       String cause = String.valueOf(e.getMessage()).replaceFirst(" \\([^(]*\\[Source.*]\\)", "");
