@@ -1,14 +1,17 @@
 #!/usr/bin/env ruby
 # frozen_string_literal: true
 
-# Holds a lock over plain HTTP, with Ruby's standard library, while a thread works. Replace `work`
+# Holds a lock over HTTP, with Ruby's standard library, while a thread works. Replace `work`
 # with your own. docs/how-to/hold-a-lock-over-http.md explains the rules.
 #
 #   ruby hold_lock.rb NAME STEPS
 #
-# LOCKSTEP_ENDPOINTS   the URLs of the nodes, separated by commas
-# TTL                  the seconds after which others can replace a failed holder (default: 15)
-# WAIT                 the seconds to wait for the lock, at most 60 (default: 30)
+# LOCKSTEP_ENDPOINTS        the URLs of the nodes, separated by commas
+# LOCKSTEP_CERTS            a folder with ca.crt, and perhaps the user's tls.crt and tls.key
+# LOCKSTEP_AUTH_TOKEN       the user's token
+# LOCKSTEP_AUTH_TOKEN_FILE  a file with only that token, if the variable above is not set
+# TTL                       the seconds after which others can replace a failed holder (default: 15)
+# WAIT                      the seconds to wait for the lock, at most 60 (default: 30)
 #
 # Exit status: 0 done, 69 no node has answered, 75 busy, 76 lost or in doubt, 1 another refusal.
 
@@ -39,20 +42,81 @@ module Clock
   end
 end
 
+# The user's token and certificates. Each request reads the files again, so they can be renewed.
+class Credentials
+  LOOPBACK = %r{\A(localhost|127(\.(25[0-5]|2[0-4]\d|1?\d?\d)){3}|\[[0:]*:0*1\])(:\d+)?/?\z}i.freeze
+
+  def initialize
+    @folder = variable('LOCKSTEP_CERTS')
+    @token = variable('LOCKSTEP_AUTH_TOKEN')
+    @file = variable('LOCKSTEP_AUTH_TOKEN_FILE') unless @token
+    abort 'hold-lock: LOCKSTEP_AUTH_TOKEN_FILE has no token: give a readable file with only it' if @file && !read_token
+    return if @folder.nil? || File.readable?("#{@folder}/ca.crt")
+
+    abort "hold-lock: LOCKSTEP_CERTS has no ca.crt: give the folder that 'lockstep certs user' wrote"
+  end
+
+  # A token leaves the machine without TLS only after http://.
+  def url(endpoint)
+    return URI(endpoint) if endpoint.include?('://')
+
+    secure = @folder || (@token && !LOOPBACK.match?(endpoint))
+    URI("#{secure ? 'https' : 'http'}://#{endpoint}")
+  end
+
+  def authorize(request)
+    read_token if @file && File.file?(@file) # a pipe can be read only once
+    request.dup.tap { |copy| copy['Authorization'] = "Bearer #{@token}" if @token }
+  end
+
+  # Returns options for Net::HTTP.start.
+  def tls
+    return {} unless @folder
+
+    authority = { ca_file: "#{@folder}/ca.crt" }
+    return authority unless File.exist?("#{@folder}/tls.crt")
+
+    cert, *chain = OpenSSL::X509::Certificate.load_file("#{@folder}/tls.crt")
+    authority.merge(cert: cert, extra_chain_cert: chain, key: OpenSSL::PKey.read(File.read("#{@folder}/tls.key")))
+  end
+
+  private
+
+  def variable(name)
+    value = ENV.fetch(name, '').strip
+    value unless value.empty?
+  end
+
+  # Keeps the last token while the file is being replaced.
+  def read_token
+    @token = File.binread(@file)[/[!-~]+/] || @token
+  rescue SystemCallError
+    @token
+  end
+end
+
 # Sends a request to one node after the other. Threads can share it.
 class Cluster
-  Response = Struct.new(:status, :body, :sent)
-  NO_RESPONSE = [Timeout::Error, SystemCallError, IOError, SocketError, OpenSSL::SSL::SSLError].freeze
+  Response = Struct.new(:status, :body, :sent, :cause)
+  # OpenSSL raises ArgumentError while only one of tls.crt and tls.key is renewed.
+  NO_RESPONSE = [Timeout::Error, SystemCallError, IOError, SocketError, OpenSSL::OpenSSLError, ArgumentError].freeze
+  REMEDIES = {
+    /wrong version number|packet length too long|record layer failure/ =>
+      'If the port has no TLS, write the endpoint with http://, which encrypts nothing',
+    /certificate verify failed|does not match the server certificate/ =>
+      "Give the cluster's ca.crt in LOCKSTEP_CERTS, and a host name of the node's certificate"
+  }.freeze
 
-  def initialize(urls)
-    @nodes = urls.split(',').map { |url| URI(url) }
+  def initialize(endpoints, credentials)
+    @credentials = credentials
+    @nodes = endpoints.scan(/[^\s,]+/).map { |endpoint| credentials.url(endpoint) }
   end
 
   # Returns nil if no node has answered by the deadline.
   def call(request, timeout:, deadline:)
     loop do
       @nodes.each do |node|
-        response = attempt(node, request.dup, timeout)
+        response = attempt(node, @credentials.authorize(request), timeout)
         return response unless [0, 429, *500..599].include?(response.status)
 
         skip(node, response)
@@ -68,15 +132,19 @@ class Cluster
     sent = Clock.now
     options = { use_ssl: node.scheme == 'https', open_timeout: 2, read_timeout: nil, max_retries: 0 }
     response = Timeout.timeout(timeout) do
-      Net::HTTP.start(node.hostname, node.port, **options) { |http| http.request(request) }
+      Net::HTTP.start(node.hostname, node.port, **options, **@credentials.tls) { |http| http.request(request) }
     end
-    Response.new(response.code.to_i, response.body, sent)
-  rescue *NO_RESPONSE
-    Response.new(0)
+    Response.new(response.code.to_i, response.body, sent, "status #{response.code}")
+  rescue *NO_RESPONSE => e
+    Response.new(0, nil, sent, cause_of(e))
+  end
+
+  def cause_of(error)
+    [error.message, *REMEDIES.select { |pattern, _| pattern.match?(error.message) }.values].join('. ')
   end
 
   def skip(node, response)
-    warn "hold-lock: #{node} has failed with status #{response.status}"
+    warn "hold-lock: #{node} has failed: #{response.cause}"
     @nodes = (@nodes - [node]) + [node]
   end
 end
@@ -187,8 +255,8 @@ end
 abort 'usage: hold_lock.rb NAME STEPS' unless ARGV.size == 2
 name = ARGV[0]
 steps = Integer(ARGV[1])
-local = 'http://127.0.0.1:8400,http://127.0.0.1:8401,http://127.0.0.1:8402'
-cluster = Cluster.new(ENV.fetch('LOCKSTEP_ENDPOINTS', local))
+local = '127.0.0.1:8400,127.0.0.1:8401,127.0.0.1:8402'
+cluster = Cluster.new(ENV.fetch('LOCKSTEP_ENDPOINTS', local), Credentials.new)
 lock = Lock.new(cluster, name, Integer(ENV.fetch('TTL', 15)))
 $stdout.sync = true
 Thread.report_on_exception = false
