@@ -81,9 +81,24 @@ final class AuthCalls {
     call.answer(
         view.revision(),
         AuthStatusResponse.newBuilder()
-            .setEnabled(view.access().mode() != AuthMode.OFF)
+            .setEnabled(isEnabled(call, view))
             // A new etcd server has the auth revision 1.
             .setAuthRevision(Math.max(1, view.access().version())));
+  }
+
+  /** A client that the cluster trusts sees no authentication until there are users. */
+  static boolean isEnabled(EtcdCall call, KvView view) {
+    AuthMode mode = view.access().mode();
+    return mode == AuthMode.TRUST_LOOPBACK
+        ? call.identity().isEnforced(view) || view.access().userCount() > 0
+        : mode != AuthMode.OFF;
+  }
+
+  /** Whether the client gets the responses of an etcd server without users. */
+  static boolean isUnused(EtcdCall call, KvView view) {
+    return view.access().userCount() == 0
+        && view.access().roleCount() == 0
+        && !isEnabled(call, view);
   }
 
   /**
@@ -93,7 +108,7 @@ final class AuthCalls {
    */
   static void read(EtcdCall call, Predicate<User> isOwn, Consumer<KvView> reader) {
     RequestAccess access = call.access();
-    if (call.coordinator().view().access().version() == 0) {
+    if (isUnused(call, call.coordinator().view())) {
       // No users exist yet, and every client may learn that.
       access.allowAlways();
       reader.accept(call.coordinator().view());
@@ -120,7 +135,7 @@ final class AuthCalls {
    */
   static void change(EtcdCall call, Function<AccessTable, @Nullable AccessChange> decide) {
     KvView view = call.coordinator().view();
-    if (view.access().version() == 0 && !call.identity().permissions(view).allows(TO_CHANGE)) {
+    if (isUnused(call, view) && !call.identity().permissions(view).allows(TO_CHANGE)) {
       AccessChange change = decide.apply(view.access());
       if (change instanceof AccessChange.SetMode) {
         call.access().allowAlways();
@@ -228,7 +243,7 @@ final class AuthCalls {
   }
 
   static void changePassword(EtcdCall call, AuthUserChangePasswordRequest request) {
-    if (call.coordinator().view().access().version() == 0) {
+    if (isUnused(call, call.coordinator().view())) {
       throw new EtcdException(NO_USER);
     }
     withHash(

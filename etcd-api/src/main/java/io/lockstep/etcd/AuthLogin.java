@@ -7,7 +7,6 @@ import io.lockstep.http.auth.Login;
 import io.lockstep.http.auth.LoginTokens;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.User;
@@ -45,7 +44,7 @@ final class AuthLogin {
   }
 
   private static void check(EtcdCall call, KvView view, String name, String password) {
-    if (view.access().mode() == AuthMode.OFF) {
+    if (!AuthCalls.isEnabled(call, view)) {
       throw new EtcdException(NOT_ENABLED);
     }
     if (!Principal.isValidName(name)) {

@@ -1,5 +1,6 @@
 package io.lockstep.etcd;
 
+import io.lockstep.http.auth.FirstUserAdvice;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.QuotaProblems;
@@ -141,6 +142,9 @@ public record EtcdError(int code, String message, int status) {
 
   /** The error for a problem that the HTTP server found. */
   public static EtcdError of(Problem problem) {
+    if (FirstUserAdvice.isIn(problem)) {
+      return new EtcdError(FORBIDDEN.code(), FORBIDDEN.message() + ": " + problem.detail());
+    }
     return switch (problem.code()) {
       case NO_LEADER -> unlessRecovering(problem, RequestRefusal.NO_LEADER);
       case OVERLOADED -> unlessRecovering(problem, RequestRefusal.OVERLOADED);

@@ -75,7 +75,7 @@ final class RoleCalls {
 
   /** The role root always exists, but other clients see an empty etcd until there are users. */
   private static boolean showsRoot(EtcdCall call, KvView view) {
-    return view.access().version() > 0
+    return !AuthCalls.isUnused(call, view)
         || call.identity().permissions(view).allows(AuthCalls.TO_READ);
   }
 

@@ -108,7 +108,8 @@ public final class HttpService {
             options.clientTls(vertx),
             accessControl,
             access.audit(),
-            ServerContext.Port.CLIENT);
+            ServerContext.Port.CLIENT,
+            options.isLocal());
     Backups backups = new Backups(vertx, coordinator, directory);
     this.protocol = protocol;
     this.routes =
@@ -169,6 +170,7 @@ public final class HttpService {
    */
   public Future<Integer> start() {
     warnings.forEach(LOG::warn);
+    reportPort(options.host());
     limits.gate().setStartingCheck(parts::isStarting);
     DeploymentOptions deploymentOptions = new DeploymentOptions().setInstances(options.loops());
     return vertx
@@ -183,13 +185,25 @@ public final class HttpService {
   }
 
   /**
+   * Tells the other members if a port for clients faces the network. Returns whether it listens
+   * only on loopback. May look up a name.
+   */
+  public boolean reportPort(String host) {
+    boolean isLoopback = HttpOptions.isLoopback(host);
+    if (!isLoopback) {
+      coordinator.reports().reportNetworkPort();
+    }
+    return isLoopback;
+  }
+
+  /**
    * Serves the same API without TLS on a further port, after {@link #start}. Completes with the
    * port.
    *
    * @param port 0 for any free one
    */
   public Future<Integer> openPlainPort(String host, int port) {
-    ServerContext context = parts.at(ServerContext.Port.PLAIN);
+    ServerContext context = parts.at(ServerContext.Port.PLAIN, reportPort(host));
     SocketAddress address =
         port == 0
             ? SocketAddress.sharedRandomPort(FREE_PLAIN_PORT_ID, host)
@@ -211,6 +225,7 @@ public final class HttpService {
    */
   public Future<Void> openAdminSocket(Path path) {
     AdminSocket socket = new AdminSocket(path);
+    accessControl.firstUserAdvice().setSocket(path);
     HttpOptions local = options.forLocalSocket();
     // A separate limit lets an administrator connect even when clients have used up theirs.
     AcceptGate ownGate =
@@ -224,7 +239,7 @@ public final class HttpService {
                 vertx.deployVerticle(
                     newVerticle(
                         local,
-                        parts.at(ServerContext.Port.ADMIN_SOCKET),
+                        parts.at(ServerContext.Port.ADMIN_SOCKET, /* isLoopback= */ false),
                         ownLimit,
                         socket.address())))
         .compose(

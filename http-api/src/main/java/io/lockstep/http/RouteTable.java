@@ -23,6 +23,7 @@ import io.lockstep.http.cluster.LeadershipTransferResource;
 import io.lockstep.http.cluster.LimitsResource;
 import io.lockstep.http.cluster.MembersResource;
 import io.lockstep.http.cluster.MetricsResource;
+import io.lockstep.http.cluster.NetworkExposure;
 import io.lockstep.http.cluster.RevisionResource;
 import io.lockstep.http.cluster.UpgradeResource;
 import io.lockstep.http.keys.ChangesResource;
@@ -373,7 +374,9 @@ final class RouteTable {
     var changes = new AccessChanges(coordinator, mutations);
     var users = new UsersResource(changes, reads);
     var roles = new RolesResource(changes, reads);
-    var auth = new AuthResource(changes, reads, shared.accessControl().refused());
+    var auth =
+        new AuthResource(
+            changes, reads, shared.accessControl().refused(), new NetworkExposure(coordinator));
     add("GET /v1/users", ACCESS, users::list);
     add("GET /v1/users/{name}", ACCESS, users::show);
     add("PUT /v1/users/{name}", ACCESS, users::put);

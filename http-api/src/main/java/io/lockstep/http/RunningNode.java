@@ -63,11 +63,6 @@ record RunningNode(Coordinator coordinator, ClusterDirectory directory) implemen
   }
 
   @Override
-  public boolean isClusterNew() {
-    return coordinator.view().limits().quotaBytes() == 0;
-  }
-
-  @Override
   public @Nullable String takeMove() {
     return coordinator.reports().balance().takeMove();
   }

@@ -70,7 +70,8 @@ public final class StartingService {
             options.clientTls(vertx),
             null,
             null,
-            ServerContext.Port.CLIENT);
+            ServerContext.Port.CLIENT,
+            options.isLocal());
     ClientLimits limits =
         ClientLimits.of(
             gate, options.sizes().connectionsMax(), options.sizes().connectionsPerAddressMax());

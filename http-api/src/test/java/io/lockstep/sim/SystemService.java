@@ -5,6 +5,7 @@ import io.lockstep.kv.KvStateMachine;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.MembershipChange;
 import io.lockstep.raft.NodeId;
@@ -157,6 +158,7 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
                 nonces::nextLong,
                 () -> world.millis(node.clock().trueTimeOf(node.clock().nanoTime())),
                 QUOTA_BYTES,
+                AuthMode.OFF,
                 List::of,
                 () -> null,
                 host,

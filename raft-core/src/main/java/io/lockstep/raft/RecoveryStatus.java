@@ -14,6 +14,10 @@ public enum RecoveryStatus {
       "this node cannot tell whether its users and permissions are outdated until a leader has"
           + " confirmed its state, because its data directory is new, was last used by an earlier"
           + " version, or has no valid file 'commit'"),
+  /** The service reports this in place of {@link #DONE} until a new cluster has its settings. */
+  SETTING_UP(
+      "the cluster is new, and this node has not yet received its level and its mode of"
+          + " permissions from a leader"),
   /** The service reports this in place of {@link #DONE} while the state's rules are too old. */
   MIGRATING(
       "the leader has not yet raised the cluster's data to a level at which this node serves"

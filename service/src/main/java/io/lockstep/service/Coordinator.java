@@ -327,7 +327,10 @@ public final class Coordinator {
   public RecoveryStatus recovery() {
     RecoveryStatus status = parts.raft().recovery();
     if (status.isDone() && !isMigrated) {
-      if (view().level() < Level.OLDEST_SERVED) {
+      KvView view = view();
+      if (housekeeping.isNew(view)) {
+        return RecoveryStatus.SETTING_UP;
+      } else if (view.level() < Level.OLDEST_SERVED) {
         return RecoveryStatus.MIGRATING;
       }
       isMigrated = true;

@@ -2,6 +2,7 @@ package io.lockstep.service;
 
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param nonces random numbers that cannot be predicted; callable from any thread
  * @param wallMillis a wall clock, for time stamps; it may jump forwards and backwards
  * @param quotaBytes the quota of a new cluster
+ * @param initialAuthMode the mode of permissions of a new cluster
  * @param contacts the storage ids and addresses of the members, as far as this node knows them. The
  *     next membership change fills in those that the membership lacks. This node's own entry
  *     includes its client URL
@@ -43,6 +45,7 @@ public record CoordinatorParts(
     LongSupplier nonces,
     LongSupplier wallMillis,
     long quotaBytes,
+    AuthMode initialAuthMode,
     Supplier<List<MemberInfo>> contacts,
     Supplier<@Nullable Bytes> publicKey,
     HostInfo host,

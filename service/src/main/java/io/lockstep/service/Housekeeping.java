@@ -1,6 +1,9 @@
 package io.lockstep.service;
 
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.access.AccessTable;
+import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Request;
@@ -26,13 +29,7 @@ final class Housekeeping {
    */
   private static final long SETUP_MILLIS = 20;
 
-  /**
-   * How long the leader of a new cluster waits for all members to report that they support the
-   * newest level. If some have not reported by then, the cluster starts at the level before it.
-   */
-  private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  /** The longest time for which a slow member of a new cluster keeps the others unready. */
+  /** The longest time for which the setup of a new cluster waits for a slow member. */
   private static final long READINESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The same limit for a member that sends nothing: the time of two reports. */
@@ -60,9 +57,6 @@ final class Housekeeping {
   private boolean commandInFlight;
   private final CommitProgress progress;
   private final LeaderContact leaderContact;
-
-  /** The last time at which this node was not the leader. */
-  private long leaderSinceNanos;
 
   /** The last time at which this node knew no leader. */
   private long leaderKnownSinceNanos;
@@ -93,9 +87,8 @@ final class Housekeeping {
     this.announcer = new MemberAnnouncer(parts, router, membership, principal);
     this.leaderContact = new LeaderContact(parts);
     this.progress = new CommitProgress(options.stallMillisMax());
-    this.leaderSinceNanos = parts.clock().nanoTime();
-    this.leaderKnownSinceNanos = leaderSinceNanos;
-    this.compactions = new CompactionSchedule(leaderSinceNanos);
+    this.leaderKnownSinceNanos = parts.clock().nanoTime();
+    this.compactions = new CompactionSchedule(leaderKnownSinceNanos);
     this.placement = new LeaderPlacement(parts.self(), this::reportIfConnected);
   }
 
@@ -119,7 +112,7 @@ final class Housekeeping {
     return awaitsSetup && isNew(parts.views().get());
   }
 
-  /** Ends the wait for the setup if a slow, silent or older member prevents that setup. */
+  /** Ends the wait for the report of a member that is slow, silent or older. */
   private void limitWaitForSetup(RaftStatus status, long now) {
     if (status.leader() == null) {
       leaderKnownSinceNanos = now;
@@ -153,9 +146,6 @@ final class Housekeeping {
     memberReports.sendDue(status, now);
     pressure.check(now);
     health.check(status, now);
-    if (!status.isLeader()) {
-      leaderSinceNanos = now;
-    }
     limitWaitForSetup(status, now);
     KvView view = parts.views().get();
     compactions.recordQuota(view);
@@ -187,7 +177,7 @@ final class Housekeeping {
   }
 
   private void submitDue(KvView view, long now) {
-    Command due = isNew(view) ? setupDue(view, now) : upgrade.due(view);
+    Command due = isNew(view) ? setupDue(view) : upgrade.due(view);
     if (due == null && !isNew(view)) {
       due = compactions.due(view, now);
     }
@@ -217,25 +207,29 @@ final class Housekeeping {
    * Whether the cluster has no quota yet. Setting the quota is the last setup step of a new
    * cluster. Later the quota can be changed, but not removed.
    */
-  private boolean isNew(KvView view) {
+  boolean isNew(KvView view) {
     return view.limits().quotaBytes() == 0 && parts.quotaBytes() > 0;
   }
 
   /**
-   * The next command that sets up a new cluster: first the newest level, then the quota. Null while
-   * the leader waits for reports of the members. If that takes long, the cluster serves its clients
-   * at the level before the newest meanwhile.
+   * The next command that sets up a new cluster: the level, the mode of permissions, and the quota.
+   * Null while the leader waits for reports of the members.
    */
-  private @Nullable Command setupDue(KvView view, long now) {
-    if (view.level() < Level.NEWEST && levels.blocking(Level.NEWEST).isEmpty()) {
-      return new Command.RaiseLevel(Level.NEWEST);
-    } else if (view.level() < Level.OLDEST_SERVED) {
-      boolean waits = awaitsSetup || levels.hasMemberBelow(Level.OLDEST_SERVED);
-      return waits ? null : new Command.RaiseLevel(Level.OLDEST_SERVED);
-    } else if (view.level() < Level.NEWEST && now - leaderSinceNanos < REPORTS_NANOS) {
-      return null;
+  private @Nullable Command setupDue(KvView view) {
+    int level = levels.hasMemberBelow(Level.NEWEST) ? Level.OLDEST_SERVED : Level.NEWEST;
+    if (view.level() < level) {
+      boolean waits = awaitsSetup && !levels.blocking(level).isEmpty();
+      return waits || levels.hasMemberBelow(level) ? null : new Command.RaiseLevel(level);
     }
-    return new Command.FirstQuota(parts.quotaBytes());
+    AccessTable access = view.access();
+    AuthMode mode = parts.initialAuthMode();
+    if (access.mode() != AuthMode.OFF || mode == AuthMode.OFF) {
+      return new Command.FirstQuota(parts.quotaBytes());
+    }
+    if (mode == AuthMode.TRUST_LOOPBACK && view.level() < Level.TENTH) {
+      mode = AuthMode.ENFORCE; // A member does not know the mode, and the cluster must not be open.
+    }
+    return new Command.ChangeAccess(access.condition(view.level()), new AccessChange.SetMode(mode));
   }
 
   private void submit(Command command, long now) {

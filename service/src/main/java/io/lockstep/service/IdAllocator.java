@@ -2,7 +2,6 @@ package io.lockstep.service;
 
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Failure.Forbidden;
@@ -298,7 +297,7 @@ final class IdAllocator {
   private static Result resultOf(KvView view, Allocation allocation) {
     Request request = allocation.request().request();
     Need missing =
-        view.access().mode() == AuthMode.ENFORCE
+        view.access().isEnforcedFor(request.principal())
             ? view.authorization(request.principal()).missing(request.command())
             : null;
     return missing == null ? allocation.ids() : new Forbidden(missing);

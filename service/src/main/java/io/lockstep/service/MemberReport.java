@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param clients null while it starts or stops
  * @param files null if its limit on open files suffices
  * @param heapBytes the maximum size of its heap; 0 if unknown. A leader of version 0.9.0 reads it
+ * @param facesNetwork whether one of its ports for clients does not listen only on loopback
  */
 public record MemberReport(
     int levelMax,
@@ -60,7 +61,8 @@ public record MemberReport(
     SnapshotStrain strain,
     @Nullable FileShortage files,
     long heapBytes,
-    LevelSupport levelSupport) {
+    LevelSupport levelSupport,
+    boolean facesNetwork) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -127,7 +129,11 @@ public record MemberReport(
 
   /** Creates this node's own report. */
   static MemberReport of(
-      CoordinatorParts parts, RaftStatus status, @Nullable ClientLoad clients, long nowNanos) {
+      CoordinatorParts parts,
+      RaftStatus status,
+      @Nullable ClientLoad clients,
+      boolean facesNetwork,
+      long nowNanos) {
     HostInfo host = parts.host();
     @Nullable TlsIdentity tls = host.tls().get();
     return new MemberReport(
@@ -153,7 +159,8 @@ public record MemberReport(
         SnapshotStrain.of(parts),
         host.files(),
         host.heapBytes().getAsLong(),
-        host.levelSupport().get());
+        host.levelSupport().get(),
+        facesNetwork);
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -201,7 +208,7 @@ public record MemberReport(
       files.write(out);
     }
     levelSupport.write(out.varint(heapBytes));
-    return out.toBytes();
+    return out.bool(facesNetwork).toBytes();
   }
 
   /** Also reads the shorter report of a member that is too old, so that a warning can name it. */
@@ -228,7 +235,8 @@ public record MemberReport(
         in.remaining() > 0 ? SnapshotStrain.ofCode(in.u8()) : SnapshotStrain.NONE,
         in.remaining() > 0 && in.bool() ? FileShortage.read(in) : null,
         in.remaining() > 0 ? in.varint() : 0,
-        in.remaining() > 0 ? LevelSupport.read(in) : LevelSupport.FRESH);
+        in.remaining() > 0 ? LevelSupport.read(in) : LevelSupport.FRESH,
+        in.remaining() > 0 && in.bool());
   }
 
   private static List<PredecessorMember> predecessorMembers(ByteReader in) {

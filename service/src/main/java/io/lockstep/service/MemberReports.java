@@ -32,6 +32,7 @@ public final class MemberReports {
 
   private final ClientBalance balance = new ClientBalance();
   private volatile Supplier<@Nullable ClientLoad> clients = () -> null;
+  private volatile boolean facesNetwork;
 
   /** The strain in the latest reports of this node. Used by the service loop only. */
   private SnapshotStrain strain = SnapshotStrain.NONE;
@@ -81,6 +82,11 @@ public final class MemberReports {
   /** Sets the source of {@link MemberReport#clients}. It is called on any thread. */
   public void reportClients(Supplier<@Nullable ClientLoad> source) {
     clients = source;
+  }
+
+  /** Sets {@link MemberReport#facesNetwork}. Callable from any thread. */
+  public void reportNetworkPort() {
+    facesNetwork = true;
   }
 
   public ClientBalance balance() {
@@ -139,7 +145,7 @@ public final class MemberReports {
                 new ServiceMessage.Report(
                     parts.startNumber(),
                     0,
-                    MemberReport.of(parts, status, clients.get(), nowNanos)));
+                    MemberReport.of(parts, status, clients.get(), facesNetwork, nowNanos)));
       }
       if (parts.transport().sendService(member, report)) {
         sentAtNanos.put(member, nowNanos);
@@ -186,7 +192,7 @@ public final class MemberReports {
     RaftStatus status = parts.raft().status();
     if (member.equals(parts.self())) {
       return new Known(
-          MemberReport.of(parts, status, clients.get(), now),
+          MemberReport.of(parts, status, clients.get(), facesNetwork, now),
           0,
           status.commitIndex() - status.appliedIndex());
     }
@@ -228,7 +234,7 @@ public final class MemberReports {
   @Nullable MemberReport current(NodeId member) {
     long now = parts.clock().nanoTime();
     if (member.equals(parts.self())) {
-      return MemberReport.of(parts, parts.raft().status(), clients.get(), now);
+      return MemberReport.of(parts, parts.raft().status(), clients.get(), facesNetwork, now);
     }
     Received last = received.get(member);
     return last != null && last.isCurrent(now) ? last.report() : null;

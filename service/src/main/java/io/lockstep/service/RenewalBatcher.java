@@ -2,7 +2,6 @@ package io.lockstep.service;
 
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Renewal;
@@ -103,7 +102,7 @@ final class RenewalBatcher {
     long firstOfTerm = raft.status().firstIndexOfTerm();
     boolean isCurrent = firstOfTerm > 0 && view.appliedIndex() >= firstOfTerm;
     return isCurrent
-        && (view.access().mode() != AuthMode.ENFORCE
+        && (!view.access().isEnforcedFor(request.principal())
             || view.authorization(request.principal()).missing(request.command()) == null);
   }
 

@@ -5,11 +5,14 @@ import static io.lockstep.service.CoordinatorFixture.SELF;
 import static io.lockstep.service.CoordinatorFixture.THIRD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Principal;
+import io.lockstep.kv.command.Request;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RecoveryStatus;
@@ -21,7 +24,7 @@ class ClusterLevelTest {
   private static final long QUOTA_BYTES = 64 << 20;
 
   private final CoordinatorFixture node =
-      new CoordinatorFixture(CoordinatorOptions.DEFAULT, QUOTA_BYTES);
+      new CoordinatorFixture(CoordinatorOptions.DEFAULT, QUOTA_BYTES, AuthMode.TRUST_LOOPBACK);
 
   @Test
   void newClusterWaitsUntilAllMembersReportTheNewestLevel() {
@@ -39,26 +42,57 @@ class ClusterLevelTest {
   }
 
   @Test
-  void newClusterWithAnAbsentMemberServesAtOnceAndStaysAtThePreviousLevel() {
+  void newClusterWithASilentMemberGetsTheNewestLevel() {
     startNewCluster();
     passWithReports(1_100, OTHER);
-    node.commit();
-    assertEquals(RecoveryStatus.DONE, node.coordinator.recovery());
-    node.time.advance(30_000);
-    assertInstanceOf(Command.FirstQuota.class, node.proposed.getFirst().command());
-    node.commit();
-    passWithReports(1_000, OTHER, THIRD);
-    assertTrue(node.proposed.isEmpty());
-    assertEquals(Level.OLDEST_SERVED, node.states.view().level());
+    assertEquals(new Command.RaiseLevel(Level.NEWEST), node.proposed.getFirst().command());
   }
 
   @Test
-  void newClusterGetsTheNewestLevelIfTheAbsentMemberComesSoon() {
+  void newClusterWithAMemberOfThePreviousReleaseEnforcesPermissions() {
     startNewCluster();
-    passWithReports(1_100, OTHER);
+    report(OTHER, Level.OLDEST_SERVED);
+    completeSetup();
+    assertEquals(Level.OLDEST_SERVED, node.states.view().level());
+    assertEquals(AuthMode.ENFORCE, node.states.view().access().mode());
+  }
+
+  @Test
+  void userThatTheSocketCreatesDuringTheSetupDoesNotLeaveTheClusterOpen() {
+    startNewCluster();
+    report(OTHER, Level.NEWEST);
+    report(THIRD, Level.NEWEST);
+    node.time.advance(100);
     node.commit();
-    passWithReports(200, OTHER, THIRD);
-    assertEquals(new Command.RaiseLevel(Level.NEWEST), node.proposed.getFirst().command());
+    AccessChange put = new AccessChange.PutUser("alice", List.of("root"), null);
+    node.applyElsewhere(
+        new Request(Principal.ADMINISTRATOR.text(), null, new Command.ChangeAccess(0, put)));
+    for (int command = 0; command < 2; command++) {
+      node.time.advance(100);
+      node.commit();
+    }
+    assertEquals(1, node.states.view().access().userCount());
+    assertEquals(AuthMode.TRUST_LOOPBACK, node.states.view().access().mode());
+  }
+
+  @Test
+  void existingClusterKeepsItsMode() {
+    node.applyElsewhere(new Command.RaiseLevel(Level.NEWEST));
+    node.applyElsewhere(new Command.FirstQuota(QUOTA_BYTES));
+    startNewCluster();
+    passWithReports(1_000, OTHER, THIRD);
+    assertEquals(List.of(), node.proposed);
+    assertEquals(RecoveryStatus.DONE, node.coordinator.recovery());
+  }
+
+  /** Commits the level, the mode and the quota. The node serves no client before the last. */
+  private void completeSetup() {
+    for (int command = 0; command < 3; command++) {
+      node.time.advance(100);
+      assertEquals(RecoveryStatus.SETTING_UP, node.coordinator.recovery());
+      node.commit();
+    }
+    assertEquals(RecoveryStatus.DONE, node.coordinator.recovery());
   }
 
   @Test
@@ -70,15 +104,13 @@ class ClusterLevelTest {
   }
 
   @Test
-  void setupEndsWhenTheLevelAndTheQuotaAreApplied() {
+  void setupEndsWhenTheLevelTheModeAndTheQuotaAreApplied() {
     startNewCluster();
     report(OTHER, Level.NEWEST);
     report(THIRD, Level.NEWEST);
-    for (int command = 0; command < 2; command++) {
-      node.time.advance(100);
-      assertTrue(node.coordinator.isSettingUp());
-      node.commit();
-    }
+    assertTrue(node.coordinator.isSettingUp());
+    completeSetup();
+    assertEquals(AuthMode.TRUST_LOOPBACK, node.states.view().access().mode());
     assertFalse(node.coordinator.isSettingUp());
     assertEquals(Level.NEWEST, node.states.view().level());
   }

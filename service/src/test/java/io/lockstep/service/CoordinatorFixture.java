@@ -3,6 +3,7 @@ package io.lockstep.service;
 import io.lockstep.kv.KvStateMachine;
 import io.lockstep.kv.command.AcquireRequests;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.LeaseBinding;
@@ -149,6 +150,10 @@ final class CoordinatorFixture {
   }
 
   CoordinatorFixture(CoordinatorOptions options, long quotaBytes) {
+    this(options, quotaBytes, AuthMode.OFF);
+  }
+
+  CoordinatorFixture(CoordinatorOptions options, long quotaBytes, AuthMode initialAuthMode) {
     coordinator =
         new Coordinator(
             new CoordinatorParts(
@@ -162,6 +167,7 @@ final class CoordinatorFixture {
                 () -> nonces++,
                 () -> wallMillis,
                 quotaBytes,
+                initialAuthMode,
                 List::of,
                 () -> null,
                 new HostInfo(
@@ -318,7 +324,8 @@ final class CoordinatorFixture {
             SnapshotStrain.NONE,
             null,
             0,
-            support);
+            support,
+            /* facesNetwork= */ false);
     arrive(from, new ServiceMessage.Report(1, 0, report));
   }
 

@@ -60,7 +60,8 @@ class LeaderPlacementTest {
             strain,
             null,
             0,
-            LevelSupport.FRESH),
+            LevelSupport.FRESH,
+            /* facesNetwork= */ false),
         age,
         0);
   }

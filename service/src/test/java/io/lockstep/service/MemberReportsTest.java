@@ -77,7 +77,8 @@ class MemberReportsTest {
         SnapshotStrain.NONE,
         null,
         0,
-        LevelSupport.FRESH);
+        LevelSupport.FRESH,
+        /* facesNetwork= */ false);
   }
 
   private void arrive(MemberReport report) {
@@ -125,7 +126,8 @@ class MemberReportsTest {
         SnapshotStrain.LOADING,
         files,
         0,
-        LevelSupport.FRESH);
+        LevelSupport.FRESH,
+        /* facesNetwork= */ false);
   }
 
   @Test

@@ -321,11 +321,11 @@ class MemoryPressureTest {
     node.arrive(OTHER, new ServiceMessage.Forward(7, id, priority, payload));
   }
 
-  /** The report of a member that is too old ends before the strain, which four bytes follow. */
+  /** The report of a member that is too old ends before the strain, which five bytes follow. */
   @Test
   void reportWithoutAStrainOrWithAnUnknownOneHasNone() {
     byte[] bytes = reportsOfFollower(true, true).getFirst().encode().toArray();
-    int strain = bytes.length - 5;
+    int strain = bytes.length - 6;
     MemberReport released = MemberReport.decode(Bytes.wrap(Arrays.copyOf(bytes, strain)));
     assertEquals(SnapshotStrain.NONE, released.strain());
     assertTrue(released.stalenessMillis() >= 0);

@@ -148,6 +148,9 @@ final class RandomRun {
       generator.withAllGuards();
     }
     boolean toLast = index == raiseLevelAt + entriesAtSecondLevel;
+    if (toLast && lastLevel >= Level.TENTH) {
+      access.addLoopback();
+    }
     if (index == raiseLevelAt || toLast) {
       return entryOfNode(new RaiseLevel(toLast ? lastLevel : Level.SECOND));
     }

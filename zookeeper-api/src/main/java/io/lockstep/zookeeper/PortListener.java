@@ -36,15 +36,21 @@ final class PortListener {
   private final SessionParts parts;
   private final ConnectionLimit limit;
   private final @Nullable ClientPortTls tls;
+  private final boolean isLocal;
   private final Handshakes handshakes;
   private final LoopSessions sessions;
 
   PortListener(
-      HttpLoop httpLoop, SessionParts parts, ConnectionLimit limit, @Nullable ClientPortTls tls) {
+      HttpLoop httpLoop,
+      SessionParts parts,
+      ConnectionLimit limit,
+      @Nullable ClientPortTls tls,
+      boolean isLoopback) {
     this.loop = new VertxLoop(httpLoop);
     this.parts = parts;
     this.limit = limit;
     this.tls = tls;
+    this.isLocal = isLoopback && tls == null;
     this.handshakes = new Handshakes(httpLoop, tls);
     this.sessions = LoopSessions.start(parts, loop);
     httpLoop.onGradualStop(sessions::endings);
@@ -81,7 +87,7 @@ final class PortListener {
       wire.close();
       return;
     }
-    Peer peer = new Peer(remote.hostAddress(), remote.port(), local.port(), null, "");
+    Peer peer = new Peer(remote.hostAddress(), remote.port(), local.port(), null, "", isLocal);
     ClientPortTls portTls = tls;
     if (portTls == null) {
       accept(channel, wire, peer);
@@ -115,7 +121,8 @@ final class PortListener {
             parts.access().rules().clientAuth() == PortRules.ClientAuth.NONE
                 ? new ClientIdentity.Anonymous()
                 : portTls.identify(session),
-            subjectOf(session)));
+            subjectOf(session),
+            /* isLocal= */ false));
   }
 
   private static String subjectOf(SSLSession session) {

@@ -68,8 +68,9 @@ public final class ZooKeeperService {
         port == 0
             ? SocketAddress.sharedRandomPort(freePortId, host)
             : SocketAddress.inetSocketAddress(port, host);
+    boolean isLoopback = http.reportPort(host);
     List<Future<Integer>> ports =
-        http.loops().stream().map(loop -> listen(loop, address, tls)).toList();
+        http.loops().stream().map(loop -> listen(loop, address, tls, isLoopback)).toList();
     return Future.all(ports).map(_ -> ports.getFirst().result());
   }
 
@@ -78,12 +79,12 @@ public final class ZooKeeperService {
   }
 
   private Future<Integer> listen(
-      HttpLoop loop, SocketAddress address, @Nullable ClientPortTls tls) {
+      HttpLoop loop, SocketAddress address, @Nullable ClientPortTls tls, boolean isLoopback) {
     Promise<Integer> listening = Promise.promise();
     loop.context()
         .runOnContext(
             _ ->
-                new PortListener(loop, parts, http.connectionLimit(), tls)
+                new PortListener(loop, parts, http.connectionLimit(), tls, isLoopback)
                     .listen(address)
                     .onComplete(listening));
     return listening.future();

@@ -17,7 +17,12 @@ public interface AccessControl {
     /** Nodes allow and list them. */
     OBSERVE,
     /** Nodes refuse them. */
-    ENFORCE
+    ENFORCE,
+    /**
+     * Nodes refuse them, except from a client without credentials at a port that has no TLS and
+     * listens only on loopback. The mode of a new cluster.
+     */
+    TRUST_LOOPBACK
   }
 
   /**

@@ -2,6 +2,7 @@ package io.lockstep.etcd.grpc;
 
 import io.lockstep.etcd.EtcdError;
 import io.lockstep.etcd.EtcdMethods;
+import io.lockstep.http.auth.FirstUserAdvice;
 import io.lockstep.http.request.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -53,7 +54,8 @@ final class GrpcErrors {
   static EtcdError of(Problem problem, boolean hasToken) {
     return switch (problem.code()) {
       case VALUE_TOO_LARGE -> tooLarge(Frames.MESSAGE_BYTES_MAX + " bytes");
-      case UNAUTHENTICATED -> hasToken ? EtcdError.of(problem) : NO_USER;
+      case UNAUTHENTICATED ->
+          hasToken || FirstUserAdvice.isIn(problem) ? EtcdError.of(problem) : NO_USER;
       case TOO_MANY_CONNECTIONS, BODY_TIMEOUT ->
           new EtcdError(EtcdError.UNAVAILABLE, "etcdserver: " + problem.detail(), problem.status());
       default -> EtcdError.of(problem);

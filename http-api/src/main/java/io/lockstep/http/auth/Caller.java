@@ -1,5 +1,7 @@
 package io.lockstep.http.auth;
 
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,10 @@ public record Caller(
   public static final Caller ANONYMOUS =
       new Caller(Principal.ANONYMOUS, "none", null, Long.MAX_VALUE);
 
+  /** See {@link Principal#LOOPBACK}. */
+  private static final Caller LOOPBACK =
+      new Caller(Principal.LOOPBACK, "none", null, Long.MAX_VALUE);
+
   /**
    * Stands for each refused token. No token has this id, so the client has no permissions, not even
    * those of the user {@code anonymous}.
@@ -27,6 +33,14 @@ public record Caller(
   /** A client with a token that this node does not know. */
   public static final Caller UNKNOWN =
       refused("the token is unknown, revoked or expired: ask an administrator for a new one");
+
+  /**
+   * A client without credentials at a port that has no TLS and listens only on loopback. Members at
+   * an earlier level do not know its principal.
+   */
+  public static Caller atLoopback(KvView view) {
+    return view.level() >= Level.TENTH ? LOOPBACK : ANONYMOUS;
+  }
 
   /** A client whose token this node refuses for {@code reason}. */
   public static Caller refused(String reason) {
@@ -45,7 +59,7 @@ public record Caller(
 
   /** Whether the client has valid credentials. */
   public boolean isAuthenticated() {
-    return !principal.equals(Principal.ANONYMOUS) && !hasUnknownToken();
+    return !principal.isAnonymous() && !hasUnknownToken();
   }
 
   public static Caller of(Principal principal, String credential) {

@@ -25,17 +25,25 @@ public final class Permissions {
 
   /** Whether {@code check} is enforced, and the client is unknown or lacks a permission. */
   public boolean isRefused(Supplier<Caller> client, KvView view, AccessCheck check) {
-    return isEnforced(view, check)
+    return isEnforced(client, view, check)
         && (missing(client, view, check) != null || !isKnown(client, view));
   }
 
-  public boolean isEnforced(KvView view, AccessCheck check) {
-    return view.access().mode() == AuthMode.ENFORCE || check.isAlwaysEnforced();
+  /** The mode that applies to the client: off, observe or enforce. */
+  public static AuthMode modeOf(Supplier<Caller> client, KvView view) {
+    AuthMode mode = view.access().mode();
+    return mode == AuthMode.TRUST_LOOPBACK
+        ? view.access().modeFor(client.get().principal().text())
+        : mode;
+  }
+
+  public boolean isEnforced(Supplier<Caller> client, KvView view, AccessCheck check) {
+    return modeOf(client, view) == AuthMode.ENFORCE || check.isAlwaysEnforced();
   }
 
   /** The first permission that the client lacks; null if it lacks none or checks are off. */
   public @Nullable Need missing(Supplier<Caller> client, KvView view, AccessCheck check) {
-    return view.access().mode() == AuthMode.OFF && !check.isAlwaysEnforced()
+    return modeOf(client, view) == AuthMode.OFF && !check.isAlwaysEnforced()
         ? null
         : check.missing(authorization(client, view));
   }
@@ -55,7 +63,9 @@ public final class Permissions {
       return "the token has expired: get a new one from its issuer";
     }
     Principal principal = caller.principal();
-    return principal.token().isEmpty() || isValidNow(view, principal.text())
+    return principal.token().isEmpty()
+            || principal.isAnonymous()
+            || isValidNow(view, principal.text())
         ? null
         : Caller.UNKNOWN.tokenRefusal();
   }
@@ -87,7 +97,7 @@ public final class Permissions {
    * enforced, so that the client may see everything.
    */
   public @Nullable Authorization reader(Supplier<Caller> client, KvView view) {
-    return view.access().mode() == AuthMode.ENFORCE ? authorization(client, view) : null;
+    return modeOf(client, view) == AuthMode.ENFORCE ? authorization(client, view) : null;
   }
 
   private static Authorization authorization(Supplier<Caller> client, KvView view) {

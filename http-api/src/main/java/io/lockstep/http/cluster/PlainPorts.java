@@ -2,7 +2,6 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.ClientPorts;
@@ -14,6 +13,8 @@ import java.util.regex.Pattern;
 /** Describes the ports of the members that have no TLS. */
 public final class PlainPorts {
   private static final Pattern URL = Pattern.compile("https?://(\\[[^]]+]|[^:/]+).*");
+
+  private static final Pattern LOOPBACK = Pattern.compile("(127\\.[0-9.]+|localhost|\\[::1]):\\d+");
 
   private PlainPorts() {}
 
@@ -39,16 +40,20 @@ public final class PlainPorts {
     if (ports.plain().isEmpty() && ports.zooKeeperPlain().isEmpty()) {
       return;
     }
-    boolean isEnforced = view.access().mode() == AuthMode.ENFORCE;
-    boolean isOpen = !view.authorization(Principal.ANONYMOUS.text()).rights().isReadOnly();
-    String writers = "anyone";
-    if (isEnforced) {
-      writers = isOpen ? "anonymous_role" : "users";
-    }
     json.name("plain_ports").beginArray();
-    write(json, "http", ports.plain(), writers);
-    write(json, "zookeeper", ports.zooKeeperPlain(), ports.requiresSasl() ? "sasl" : writers);
+    write(json, "http", ports.plain(), writers(view, ports.plain()));
+    String tree = ports.zooKeeperPlain();
+    write(json, "zookeeper", tree, ports.requiresSasl() ? "sasl" : writers(view, tree));
     json.endArray();
+  }
+
+  private static String writers(KvView view, String address) {
+    Principal client =
+        LOOPBACK.matcher(address).matches() ? Principal.LOOPBACK : Principal.ANONYMOUS;
+    if (!view.access().isEnforcedFor(client.text())) {
+      return "anyone";
+    }
+    return view.authorization(client.text()).rights().isReadOnly() ? "users" : "anonymous_role";
   }
 
   private static void write(JsonWriter json, String protocol, String address, String writers) {

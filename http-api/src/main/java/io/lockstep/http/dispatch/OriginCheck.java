@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses writes that a browser sends for a page of another origin. Otherwise any web page could
- * write to a node on a loopback address. Clients other than browsers send neither {@code Origin}
- * nor {@code Sec-Fetch-Site}.
+ * Refuses writes that a browser sends for a page of another origin, and all requests under a
+ * foreign host name at a loopback port. Otherwise any web page could use a node on a loopback
+ * address. Clients other than browsers send neither {@code Origin} nor {@code Sec-Fetch-Site}.
  *
  * <p>It is not enough that the origin of a request equals its {@code Host}. The owner of a domain
  * can point it to this node after a browser has loaded a page from there (DNS rebinding). So the
@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * certificate.
  */
 public final class OriginCheck {
-  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-f:.]+]");
+  /** An address, or a name that RFC 6761 reserves for loopback. */
+  private static final Pattern LOCAL_HOST =
+      Pattern.compile("[0-9.]+|\\[[0-9a-f:.]+]|(.*\\.)?localhost\\.?");
 
   private final List<String> allowed;
   private final Supplier<String> clientUrl;
@@ -38,6 +40,30 @@ public final class OriginCheck {
   public OriginCheck(List<String> allowed, Supplier<String> clientUrl) {
     this.allowed = allowed;
     this.clientUrl = clientUrl;
+  }
+
+  /**
+   * Throws {@link ProblemException} for a request without credentials under a foreign host name.
+   * After DNS rebinding, a read has no {@code Origin}. Browsers speak HTTP/2 only with TLS.
+   */
+  void checkHost(Exchange exchange) {
+    if (exchange.channel().isHttp2()) {
+      return;
+    }
+    String host = hostOf(lower(exchange.channel().authority()));
+    if (!host.isEmpty()
+        && !isThisNode(host)
+        && !isAllowed(host)
+        && !exchange.identity().hasCredentials()) {
+      throw refusal(
+          "the header Host does not name this node, so a web page may have sent the request: use"
+              + " the node's address, send a token, or start the node with --allow-origin and the"
+              + " URL that you use");
+    }
+  }
+
+  private boolean isAllowed(String host) {
+    return allowed.stream().anyMatch(origin -> host.equals(hostOfUrl(origin)));
   }
 
   /** Throws {@link ProblemException} for a write from another origin. */
@@ -81,12 +107,12 @@ public final class OriginCheck {
   }
 
   private boolean isThisNode(String host) {
-    if (host.equals("localhost") || ADDRESS.matcher(host).matches()) {
-      return true;
-    }
-    String url = lower(clientUrl.get());
+    return LOCAL_HOST.matcher(host).matches() || host.equals(hostOfUrl(lower(clientUrl.get())));
+  }
+
+  private static @Nullable String hostOfUrl(String url) {
     int scheme = url.indexOf("://");
-    return scheme > 0 && host.equals(hostOf(url.substring(scheme + 3)));
+    return scheme > 0 ? hostOf(url.substring(scheme + 3)) : null;
   }
 
   /** The host: the part before the port or path. */

@@ -103,8 +103,7 @@ public final class RecoveryGate {
     waiting = new ArrayList<>();
     long now = parts.nodeInfo().nanoTime();
     RecoveryStatus status = parts.recovery();
-    boolean isSetup = status == RecoveryStatus.MIGRATING && parts.nodeInfo().isClusterNew();
-    long waitNanosMax = isSetup ? SETUP_WAIT_NANOS_MAX : WAIT_NANOS_MAX;
+    long waitNanosMax = status == RecoveryStatus.SETTING_UP ? SETUP_WAIT_NANOS_MAX : WAIT_NANOS_MAX;
     for (Waiting request : requests) {
       boolean isLate =
           now - request.sinceNanos() >= Math.min(waitNanosMax, request.patienceNanos());

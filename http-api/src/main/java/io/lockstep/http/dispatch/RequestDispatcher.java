@@ -265,6 +265,8 @@ public final class RequestDispatcher {
   private void route(Exchange exchange) {
     if (parts.tls() != null) {
       certificates.check(exchange);
+    } else if (parts.isLocal()) {
+      origins.checkHost(exchange);
     }
     if (!exchange.isRead()) {
       origins.check(exchange);

@@ -21,6 +21,8 @@ public final class HeaderNames {
       HttpHeaders.createOptimized("Idempotency-Replayed");
   public static final CharSequence LAST_EVENT_ID = HttpHeaders.createOptimized("Last-Event-ID");
   public static final CharSequence SEC_FETCH_SITE = HttpHeaders.createOptimized("Sec-Fetch-Site");
+  public static final CharSequence FORWARDED = HttpHeaders.createOptimized("Forwarded");
+  public static final CharSequence X_FORWARDED_FOR = HttpHeaders.createOptimized("X-Forwarded-For");
   public static final CharSequence NOSNIFF_NAME =
       HttpHeaders.createOptimized("X-Content-Type-Options");
   public static final CharSequence NOSNIFF = HttpHeaders.createOptimized("nosniff");

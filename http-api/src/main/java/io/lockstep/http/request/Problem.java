@@ -61,8 +61,13 @@ public record Problem(
     return retryAfter(-1);
   }
 
+  /** Returns a copy with a different detail. */
+  public Problem withDetail(String other) {
+    return new Problem(code, status, other, outcome, retryAfterMillis, members);
+  }
+
   Problem withSuffix(String more) {
-    return new Problem(code, status, detail + more, outcome, retryAfterMillis, members);
+    return withDetail(detail + more);
   }
 
   /** A copy with one more field. */

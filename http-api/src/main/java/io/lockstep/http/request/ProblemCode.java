@@ -55,8 +55,8 @@ public enum ProblemCode {
   CROSS_ORIGIN(
       403,
       "Cross-origin request",
-      "A browser sent a write for a page from another origin, which this node is not configured to"
-          + " allow."),
+      "A browser sent a write for a page from another origin, or a request at a loopback port has"
+          + " a host name that is not this node's. Allow the origin with --allow-origin."),
   NO_SUCH_ROUTE(404, "No such route", "Nothing is served at this path."),
   UNKNOWN_VERB(
       404,

@@ -26,7 +26,7 @@ public final class RecoveryProblem {
 
   /** The refusal of a node that has not recovered its permissions, or migrated its data, yet. */
   public static Problem of(RecoveryStatus status) {
-    if (status == RecoveryStatus.MIGRATING) {
+    if (status == RecoveryStatus.MIGRATING || status == RecoveryStatus.SETTING_UP) {
       return Problem.of(ProblemCode.NO_LEADER, status.reason()).retryAfter(Problems.jittered());
     }
     String needsLeader = status == RecoveryStatus.REPLAYING ? "" : Problems.IF_NO_MAJORITY;
@@ -39,6 +39,7 @@ public final class RecoveryProblem {
     return problem.detail().contains(ADVICE)
         || problem.detail().startsWith(LOADING)
         || problem.detail().startsWith(BEHIND)
-        || problem.detail().equals(RecoveryStatus.MIGRATING.reason());
+        || problem.detail().equals(RecoveryStatus.MIGRATING.reason())
+        || problem.detail().equals(RecoveryStatus.SETTING_UP.reason());
   }
 }

@@ -12,7 +12,6 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KnownRequest;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.Principal;
@@ -39,7 +38,7 @@ public final class RequestsResource {
   private static void show(Exchange exchange, KvView view, Bytes key) {
     String user = exchange.identity().user();
     KnownRequest known = view.request(user, key);
-    boolean isOwn = known != null || view.access().mode() != AuthMode.ENFORCE;
+    boolean isOwn = known != null || !exchange.identity().isEnforced(view);
     if (known == null) {
       // The client may have sent the request before it had credentials.
       known = view.request(Principal.ANONYMOUS.user(), key);

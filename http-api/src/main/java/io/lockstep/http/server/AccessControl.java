@@ -1,12 +1,12 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.auth.FirstUserAdvice;
 import io.lockstep.http.auth.Permissions;
 import io.lockstep.http.auth.RefusedRequests;
 import io.lockstep.http.auth.TokenVerifier;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.RequestRefusal;
@@ -23,6 +23,7 @@ public final class AccessControl {
   private final PasswordWorkers passwordWorkers;
   private final Permissions permissions;
   private final RefusedRequests refused = new RefusedRequests();
+  private final FirstUserAdvice firstUserAdvice = new FirstUserAdvice();
   private final NodeQuotas quotas = new NodeQuotas();
 
   /**
@@ -61,6 +62,10 @@ public final class AccessControl {
     return refused;
   }
 
+  public FirstUserAdvice firstUserAdvice() {
+    return firstUserAdvice;
+  }
+
   public NodeQuotas quotas() {
     return quotas;
   }
@@ -74,9 +79,9 @@ public final class AccessControl {
     return coordinator.view();
   }
 
-  /** Whether permissions are enforced in the current state of this node. */
+  /** Whether the current state of this node enforces permissions, at least for some clients. */
   public boolean isEnforced() {
-    return coordinator.view().access().mode() == AuthMode.ENFORCE;
+    return coordinator.view().access().mode().enforces();
   }
 
   /** Runs {@code then} when this node has confirmed that its state is current. */

@@ -5,6 +5,7 @@ import io.lockstep.http.auth.Caller;
 import io.lockstep.http.auth.LoginTokens;
 import io.lockstep.http.auth.TokenUsers;
 import io.lockstep.http.auth.TokenVerifier;
+import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.Utf8;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
@@ -44,9 +45,18 @@ public final class Authenticator {
     if (bearer != null && otherTokens != null) {
       return identify(otherTokens.verify(bearer));
     }
+    if (exchange.serverContext().isLocal() && !isForwarded(exchange)) {
+      return Caller.atLoopback(coordinator.view());
+    }
     return exchange.client() instanceof ClientIdentity.Known known && known.namesUser()
         ? Caller.of(known.toPrincipal(), "certificate")
         : Caller.ANONYMOUS;
+  }
+
+  /** Whether the request has come through a proxy, whose clients may be anywhere. */
+  private static boolean isForwarded(Exchange exchange) {
+    return exchange.header(HeaderNames.FORWARDED) != null
+        || exchange.header(HeaderNames.X_FORWARDED_FOR) != null;
   }
 
   private static Caller identify(TokenVerifier.@Nullable Verdict verdict) {
@@ -99,6 +109,9 @@ public final class Authenticator {
     if (!caller.isAuthenticated() && exchange.serverContext().isPlainPort()) {
       return "at the plain port, this request needs a user: send 'Authorization: Bearer TOKEN',"
           + " or use the client port";
+    }
+    if (!caller.isAuthenticated() && exchange.serverContext().isLocal() && isForwarded(exchange)) {
+      return "a request through a proxy needs a user: send 'Authorization: Bearer TOKEN'";
     }
     return caller.isAuthenticated()
         ? "there is no user '" + caller.principal().user() + "': ask an administrator to create it"

@@ -169,8 +169,13 @@ public record HttpOptions(
     return List.of(
         "client port "
             + address
-            + " has no TLS: anyone on this network can read data and tokens, and change everything"
-            + " unless permissions are enforced. Set --tls DIR");
+            + " has no TLS: anyone on this network can read data and tokens in transit."
+            + " Set --tls DIR");
+  }
+
+  /** Whether the port has no TLS and listens only on loopback. May look up a name. */
+  public boolean isLocal() {
+    return tls == null && isLoopback(host);
   }
 
   /** Whether only this machine can reach a port on this host. */

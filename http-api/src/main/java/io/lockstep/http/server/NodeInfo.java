@@ -26,11 +26,6 @@ public interface NodeInfo {
     return false;
   }
 
-  /** Whether the cluster has not completed its setup, whose last step is the quota. */
-  default boolean isClusterNew() {
-    return false;
-  }
-
   /** The nodes to which one client should move; null if it should stay. */
   default @Nullable String takeMove() {
     return null;

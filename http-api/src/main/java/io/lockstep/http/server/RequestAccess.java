@@ -186,7 +186,7 @@ public final class RequestAccess {
   boolean admits(KvView view, AccessCheck check) {
     Need missing = missing(view, check);
     if (missing != null
-        && control().permissions().isEnforced(view, check)
+        && control().permissions().isEnforced(client, view, check)
         && client.hasValidCredentials(view)) {
       count(missing);
       return false;
@@ -209,9 +209,11 @@ public final class RequestAccess {
     if (!checks.contains(check) && !exchange.watchChecks().contains(check)) {
       checks.add(check);
     }
-    return missing != null && client.hasValidCredentials(view)
-        ? AccessProblems.forbidden(check.reported(missing))
-        : client.unauthenticated(view);
+    return client.explain(
+        view,
+        missing != null && client.hasValidCredentials(view)
+            ? AccessProblems.forbidden(check.reported(missing))
+            : client.unauthenticated(view));
   }
 
   /** See {@link Permissions#missing}. */
@@ -252,7 +254,8 @@ public final class RequestAccess {
   }
 
   private boolean isAllowed(KvView view, AccessCheck check, @Nullable Need missing) {
-    return !control().permissions().isEnforced(view, check) && guardedAtPlainPort(check) == null
+    return !control().permissions().isEnforced(client, view, check)
+            && guardedAtPlainPort(check) == null
         || missing == null && client.isKnown(view);
   }
 
@@ -294,7 +297,10 @@ public final class RequestAccess {
   void requireChecked(int status) {
     boolean success = status / 100 == 2;
     Invariant.check(
-        !success || allowed || !exchange.serverContext().enforcesPermissions(),
+        !success
+            || allowed
+            || !exchange.serverContext().enforcesPermissions()
+            || !client.isEnforced(control().view()),
         "permissions are checked before a response");
   }
 

@@ -11,6 +11,7 @@ import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
@@ -93,6 +94,21 @@ public final class RequestIdentity implements Supplier<Caller> {
         || !hasToken
         || !client.hasUnknownToken()
             && control().coordinator().status().confirmedAtNanos() != RaftStatus.NEVER;
+  }
+
+  /** Whether this client needs a permission for each request. */
+  public boolean isEnforced(KvView view) {
+    return Permissions.modeOf(this, view) == AuthMode.ENFORCE;
+  }
+
+  /**
+   * Whether the client has valid credentials, or a token that gets it nothing but refusals. A web
+   * page can send any token, so one that the node ignores does not count.
+   */
+  public boolean hasCredentials() {
+    AccessControl control = exchange.serverContext().access();
+    return control != null
+        && (get().isAuthenticated() || get().hasUnknownToken() && isEnforced(control.view()));
   }
 
   /** See {@link Permissions#isKnown}. */
@@ -194,6 +210,18 @@ public final class RequestIdentity implements Supplier<Caller> {
     // The token may have been valid at the first attempt, and this node does not know its user.
     boolean mayBeRetry = refusal != null && exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null;
     return mayBeRetry ? problem.withOutcome(RequestOutcome.UNKNOWN) : problem;
+  }
+
+  /** Says in a refusal that the cluster lacks the client's user, if that is the cause. */
+  Problem explain(KvView view, Problem refusal) {
+    String advice = control().firstUserAdvice().of(view, get(), exchange.isSecure());
+    if (advice != null) {
+      return refusal.withDetail(advice);
+    }
+    boolean lacksUser = refusal.code() == ProblemCode.FORBIDDEN && !isKnown(view);
+    return lacksUser
+        ? refusal.withDetail(refusal.detail() + "; " + Authenticator.whyUnknown(exchange))
+        : refusal;
   }
 
   /** The subject of the client's certificate; null unless it has a valid one. */

@@ -91,7 +91,7 @@ public final class RequestQuota {
     boolean isExempt =
         view.hasTargetOf(command)
             && !(isDelete && control.quotas().isInDebt(client.user(), nowNanos()))
-            && (!control.isEnforced()
+            && (!view.access().isEnforcedFor(client.text())
                 || view.authorization(client.text()).missing(command) == null);
     deletingUser = isExempt && isDelete ? client.user() : null;
     return isExempt;

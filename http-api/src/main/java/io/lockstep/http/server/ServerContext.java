@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param access null while the node is starting and serves no data yet
  * @param audit null if there is no audit log
  * @param port the port that this server listens on
+ * @param isLocal whether the port has no TLS and listens only on loopback
  */
 public record ServerContext(
     NodeInfo nodeInfo,
@@ -34,7 +35,8 @@ public record ServerContext(
     @Nullable ClientPortTls tls,
     @Nullable AccessControl access,
     @Nullable AuditLog audit,
-    Port port) {
+    Port port,
+    boolean isLocal) {
   /** The kinds of ports. */
   public enum Port {
     CLIENT,
@@ -45,7 +47,7 @@ public record ServerContext(
   }
 
   /** A copy for a further port, which has no TLS. */
-  public ServerContext at(Port other) {
+  public ServerContext at(Port other, boolean isLoopback) {
     return new ServerContext(
         nodeInfo,
         listener,
@@ -57,7 +59,8 @@ public record ServerContext(
         null,
         access,
         audit,
-        other);
+        other,
+        isLoopback);
   }
 
   public boolean forAdministrator() {
@@ -73,7 +76,7 @@ public record ServerContext(
     return Invariant.present(access, "a node that serves data has access control");
   }
 
-  /** Whether this node serves data, and its state enforces permissions. */
+  /** Whether this node serves data, and its state enforces permissions for some clients. */
   public boolean enforcesPermissions() {
     return access != null && access.isEnforced();
   }

@@ -6,7 +6,6 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -138,9 +137,7 @@ public final class StreamAccess {
 
   /** The error if {@code view} refuses the client; null if it does not. */
   private @Nullable Problem refusal(KvView view) {
-    if (view.access().mode() != AuthMode.ENFORCE
-        && !client.needsToken()
-        && !access.isGuardedAtPlainPort()) {
+    if (!client.isEnforced(view) && !client.needsToken() && !access.isGuardedAtPlainPort()) {
       return null;
     }
     if (view.access() == checkedWith && client.tokenRefusal(view) == null) {
@@ -162,9 +159,8 @@ public final class StreamAccess {
       needsLease |= check instanceof AccessCheck.ForNeed(Need.OnLease _);
     }
     if (watches != null) {
-      boolean isEnforced = view.access().mode() == AuthMode.ENFORCE;
       watches.setReadable(
-          isEnforced
+          client.isEnforced(view)
               ? client.permissions(view).rights().allowedRanges(ObjectKind.KEY, Verb.READ)
               : null);
     }

@@ -6,7 +6,6 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.apply.ImportCheck;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.ImportState;
 import io.lockstep.kv.command.ImportedNode;
@@ -64,9 +63,12 @@ final class ImportComparison {
     return true;
   }
 
-  /** In mode enforce, a digest with the name of a user must have the secret of that user. */
+  /**
+   * While permissions are enforced, a digest with the name of a user must have the secret of that
+   * user.
+   */
   private void noteUser(Identity named) {
-    if (named.scheme().equals(Identity.DIGEST) && view.access().mode() == AuthMode.ENFORCE) {
+    if (named.scheme().equals(Identity.DIGEST) && view.access().mode().enforces()) {
       reader.meter.search(1);
       String name = named.id().split(":", 2)[0];
       if (view.access().user(name) != null) {
@@ -86,7 +88,7 @@ final class ImportComparison {
         .field("sasl_required", ports.requiresSasl())
         .field("request_bytes_max", bodies.dataBytesMax())
         .field("timeout_ms_max", ports.timeoutMillisMax())
-        .field("enforced", view.access().mode() == AuthMode.ENFORCE)
+        .field("enforced", view.access().mode().enforces())
         .end();
     json.name("digest_users").beginArray();
     users.forEach(json::value);

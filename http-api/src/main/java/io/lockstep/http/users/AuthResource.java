@@ -1,6 +1,7 @@
 package io.lockstep.http.users;
 
 import io.lockstep.http.auth.RefusedRequests;
+import io.lockstep.http.cluster.NetworkExposure;
 import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonBody;
@@ -28,11 +29,14 @@ public final class AuthResource {
   private final AccessChanges changes;
   private final Reads reads;
   private final RefusedRequests refused;
+  private final NetworkExposure exposure;
 
-  public AuthResource(AccessChanges changes, Reads reads, RefusedRequests refused) {
+  public AuthResource(
+      AccessChanges changes, Reads reads, RefusedRequests refused, NetworkExposure exposure) {
     this.changes = changes;
     this.reads = reads;
     this.refused = refused;
+    this.exposure = exposure;
   }
 
   public void get(Exchange exchange) {
@@ -58,6 +62,8 @@ public final class AuthResource {
             .json()
             .begin()
             .field("mode", view.access().mode().text())
+            .field("enforced", exchange.identity().isEnforced(view))
+            .field("open_to_network", exposure.isOpen(view))
             .field("user", exchange.identity().user())
             .field("credential", exchange.identity().credential());
     if (permissions) {
@@ -98,7 +104,7 @@ public final class AuthResource {
     AuthMode mode = text == null ? null : AuthMode.ofText(text);
     json.finish();
     if (mode == null) {
-      throw JsonBody.bad("mode", "must be off, observe or enforce");
+      throw JsonBody.bad("mode", "must be off, observe, enforce or trust-loopback");
     }
     changes.submit(
         exchange,

@@ -63,7 +63,8 @@ class CertificateWarningsTest {
         SnapshotStrain.NONE,
         null,
         0,
-        LevelSupport.FRESH);
+        LevelSupport.FRESH,
+        /* facesNetwork= */ false);
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

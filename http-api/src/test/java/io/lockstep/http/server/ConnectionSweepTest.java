@@ -192,7 +192,8 @@ class ConnectionSweepTest {
             null,
             null,
             null,
-            ServerContext.Port.CLIENT);
+            ServerContext.Port.CLIENT,
+            /* isLocal= */ true);
     Exchange exchange =
         connection.begin(new Http1RequestChannel(request, connection.socket()), parts);
     request.response().end(Buffer.buffer(new byte[request.path().equals("/") ? 0 : LARGE_BYTES]));

@@ -1,5 +1,6 @@
 package io.lockstep.ops.cli;
 
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Zones;
 import io.lockstep.ops.config.DataFolder;
 import io.lockstep.ops.config.Mebibytes;
@@ -151,6 +152,16 @@ public final class NodeCommand implements Callable<Integer> {
   private int quotaMebibytes;
 
   @Option(
+      names = "--initial-auth-mode",
+      defaultValue = "trust-loopback",
+      paramLabel = "MODE",
+      description =
+          "The mode of permissions of a new cluster: trust-loopback (the default), enforce, observe"
+              + " or off. Used only at the first start of the cluster, and the same on all nodes;"
+              + " change it later with 'lockstep auth mode'.")
+  private String initialAuthMode = "trust-loopback";
+
+  @Option(
       names = "--heap",
       defaultValue = "",
       paramLabel = "SIZE",
@@ -209,6 +220,7 @@ public final class NodeCommand implements Callable<Integer> {
           snapshotEntries,
           timingOf(timing),
           quotaMebibytes > 0 ? (long) quotaMebibytes << 20 : Runtime.getRuntime().maxMemory() / 2,
+          initialAuthMode(),
           member.join(),
           clients.url(),
           clients.rules(zookeeper.port()),
@@ -226,6 +238,17 @@ public final class NodeCommand implements Callable<Integer> {
       throw new ParameterException(
           Objects.requireNonNull(spec).commandLine(), wrong.getMessage(), wrong);
     }
+  }
+
+  private AuthMode initialAuthMode() {
+    AuthMode mode = AuthMode.ofText(initialAuthMode.strip().toLowerCase(Locale.ROOT));
+    if (mode == null) {
+      throw new IllegalArgumentException(
+          "--initial-auth-mode is trust-loopback, enforce, observe or off, not '"
+              + initialAuthMode
+              + "'");
+    }
+    return mode;
   }
 
   private static Timing timingOf(String name) {

@@ -1,5 +1,6 @@
 package io.lockstep.ops.config;
 
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.identity.ClusterId;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param timing heartbeat interval and election timeouts, the same on all nodes
  * @param quotaBytes the largest allowed size of the state; used only at the first start of the
  *     cluster
+ * @param initialAuthMode the mode of permissions; used only at the first start of the cluster
  * @param join the cluster to join; null for none. A founder joins only if the cluster exists
  *     already and does not list the founder's data directory.
  * @param advertised the URL for clients, if it differs from {@code client}; else null
@@ -59,6 +61,7 @@ public record NodeConfig(
     long snapshotEntries,
     Timing timing,
     long quotaBytes,
+    AuthMode initialAuthMode,
     @Nullable Join join,
     @Nullable URI advertised,
     ClientRules clients,
@@ -97,6 +100,7 @@ public record NodeConfig(
         50_000,
         Timing.LAN,
         64 << 20,
+        AuthMode.TRUST_LOOPBACK,
         join,
         null,
         ClientRules.DEFAULT,

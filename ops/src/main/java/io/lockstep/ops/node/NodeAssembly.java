@@ -200,6 +200,7 @@ final class NodeAssembly {
             random::nextLong,
             System::currentTimeMillis,
             config.quotaBytes(),
+            config.initialAuthMode(),
             members::contacts,
             keys.ring()::toPublish,
             host.facts(

@@ -43,6 +43,7 @@ final class ProcessDiagnostics {
         "snapshot-entries=" + config.snapshotEntries(),
         "timing=" + config.timing(),
         "stall-threshold=" + config.stallThreshold(),
+        "initial-auth-mode=" + config.initialAuthMode().text(),
         "hold-level=" + config.holdsLevel(),
         "java=" + Runtime.version() + " " + System.getProperty("java.vendor"),
         "system=" + System.getProperty("os.version") + " " + System.getProperty("os.arch"),

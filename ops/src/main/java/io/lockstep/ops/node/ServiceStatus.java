@@ -3,6 +3,7 @@ package io.lockstep.ops.node;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.RecoveryStatus;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -74,7 +75,8 @@ final class ServiceStatus {
     if (parts.raft().recovery() == RecoveryStatus.REPLAYING) {
       return new State("replaying its log", NEVER);
     } else if (status.leader() != null
-        && parts.coordinator().recovery() == RecoveryStatus.MIGRATING) {
+        && EnumSet.of(RecoveryStatus.SETTING_UP, RecoveryStatus.MIGRATING)
+            .contains(parts.coordinator().recovery())) {
       return new State("waiting for the leader to raise the level", WAITING_SECONDS);
     } else if (status.leader() != null) {
       String role = status.isLeader() ? "the leader" : "a follower of " + status.leader();

@@ -67,6 +67,7 @@ record RehearsalRestart(int transactions, int puts) {
         /* snapshotEntries= */ transactions,
         config.timing(),
         config.quotaBytes(),
+        config.initialAuthMode(),
         config.join(),
         config.advertised(),
         config.clients(),

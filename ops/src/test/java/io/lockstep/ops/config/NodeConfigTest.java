@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.ops.config.NodeConfig.Journal;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.PeerAddress;
@@ -36,6 +37,7 @@ class NodeConfigTest {
         50_000,
         NodeConfig.Timing.LAN,
         1 << 20,
+        AuthMode.TRUST_LOOPBACK,
         join == null ? null : new NodeConfig.Join(URI.create(join), false, null),
         advertised == null ? null : URI.create(advertised),
         ClientRules.DEFAULT,

@@ -45,6 +45,7 @@ public final class AccessTable {
   private static final long ENTRY_WEIGHT_BYTES = 128;
   private static final long TEXT_OBJECT_BYTES = 44;
   private static final int RECENT_CLIENTS = 1_024;
+  private static final String LOOPBACK = Principal.LOOPBACK.text();
 
   /** The rights of a client. They expire after cluster time {@code untilMillis}. */
   private record Client(String principal, Rights rights, long untilMillis) {}
@@ -96,8 +97,22 @@ public final class AccessTable {
     this.surchargeBytes = surchargeBytes;
   }
 
+  /** The mode of the cluster. A check of one client needs {@link #modeFor}. */
   public AuthMode mode() {
     return mode;
+  }
+
+  /** The mode that applies to a client: off, observe or enforce. */
+  public AuthMode modeFor(String principal) {
+    if (mode != AuthMode.TRUST_LOOPBACK) {
+      return mode;
+    }
+    return principal.equals(LOOPBACK) ? AuthMode.OFF : AuthMode.ENFORCE;
+  }
+
+  /** Whether a client needs a permission for each request. */
+  public boolean isEnforcedFor(String principal) {
+    return modeFor(principal) == AuthMode.ENFORCE;
   }
 
   /**
@@ -181,7 +196,7 @@ public final class AccessTable {
   }
 
   private Client client(String text) {
-    Principal principal = Principal.parse(text);
+    Principal principal = text.equals(LOOPBACK) ? Principal.ANONYMOUS : Principal.parse(text);
     if (principal.isTrusted()) {
       return new Client(text, Rights.ALL, AccessToken.FOREVER);
     }

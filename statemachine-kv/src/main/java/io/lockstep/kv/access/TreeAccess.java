@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A permission for the prefix {@code /a/} covers the node {@code /a} and all nodes below it.
- *   <li>Roles count only in {@link AuthMode#ENFORCE}. In that mode, {@link Verb#ADMIN} on a node
- *       overrides the node's ACL. {@link Principal#ADMINISTRATOR} overrides ACLs in every mode.
+ *   <li>Roles count only if the {@link AuthMode} enforces them for the client. Then {@link
+ *       Verb#ADMIN} on a node overrides the node's ACL. {@link Principal#ADMINISTRATOR} overrides
+ *       ACLs in every mode.
  *   <li>A client may see whether the ancestors of its nodes exist.
  *   <li>Each user may read the nodes that ZooKeeper itself has below the root.
  * </ul>
@@ -93,7 +94,7 @@ public final class TreeAccess {
   public TreeAccess(
       AccessTable table, String principal, long clusterTimeMillis, List<Identity> identities) {
     this.rights = table.rights(principal, clusterTimeMillis);
-    this.isEnforced = table.mode() == AuthMode.ENFORCE;
+    this.isEnforced = table.isEnforcedFor(principal);
     this.isLocalAdministrator = principal.equals(Principal.ADMINISTRATOR.text());
     this.identities = rights.isKnown() ? identities : withoutUser(identities);
   }

@@ -1,7 +1,6 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.access.Rights;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.Renew;
@@ -72,7 +71,7 @@ public final class Authorization {
    */
   public boolean isEnforced(Need need) {
     boolean onUsers = need instanceof Need.OnRange range && range.on() == ObjectKind.USER;
-    return onUsers || state.access().table().mode() == AuthMode.ENFORCE;
+    return onUsers || state.access().table().isEnforcedFor(principal);
   }
 
   /** The first permission that the client needs for {@code command} and does not have, or null. */

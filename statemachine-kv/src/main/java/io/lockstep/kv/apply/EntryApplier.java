@@ -1,7 +1,6 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
 import io.lockstep.kv.command.Command.AddPart;
@@ -189,7 +188,7 @@ public final class EntryApplier {
   /** Returns an enforced permission that the client lacks, or null if the request is allowed. */
   private static @Nullable Need missingPermission(
       Draft draft, Request request, CommandTraits traits) {
-    if (draft.access.table().mode() != AuthMode.ENFORCE && !traits.isAlwaysEnforced()) {
+    if (!draft.access.table().isEnforcedFor(request.principal()) && !traits.isAlwaysEnforced()) {
       return null;
     }
     return Authorization.of(draft, request.principal()).missing(request.command());

@@ -1,6 +1,5 @@
 package io.lockstep.kv.apply;
 
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.Revert;
@@ -53,7 +52,7 @@ final class RevertCommands {
     if (!log.contains(undo.revision())) {
       return new RevertOutOfHistory(undo.revision(), log.compacted() + 1, draft.revision());
     }
-    boolean isEnforced = draft.access.table().mode() == AuthMode.ENFORCE;
+    boolean isEnforced = draft.access.table().isEnforcedFor(principal);
     Authorization client = isEnforced ? Authorization.of(draft, principal) : null;
     int next = undo.isStep() ? draft.undoSteps(undo.revision()).next(undo.from()) : 0;
     Draft.Savepoint before = draft.savepoint();
@@ -128,7 +127,7 @@ final class RevertCommands {
    * leases these are, so {@link Needs} cannot name them.
    */
   private static @Nullable Failure forbiddenLease(Draft draft, RevertPlan plan, String principal) {
-    if (draft.access.table().mode() != AuthMode.ENFORCE) {
+    if (!draft.access.table().isEnforcedFor(principal)) {
       return null;
     }
     Authorization client = Authorization.of(draft, principal);

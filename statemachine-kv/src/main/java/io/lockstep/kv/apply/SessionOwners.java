@@ -1,7 +1,6 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.access.TreeAccess;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.QuotaLimit;
@@ -59,7 +58,7 @@ final class SessionOwners {
   }
 
   private static boolean mayOwn(Draft draft, Session session, String principal) {
-    return draft.access.table().mode() != AuthMode.ENFORCE
+    return !draft.access.table().isEnforcedFor(principal)
         || session.ephemerals().isEmpty()
         || access(draft, principal, List.of())
             .roleAllowsWritingAll(session.ephemerals(), draft.meter);

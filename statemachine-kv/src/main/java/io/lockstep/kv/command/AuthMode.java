@@ -13,7 +13,12 @@ public enum AuthMode {
   /** All requests are allowed, and nodes list those that would be refused. */
   OBSERVE(1),
   /** Requests without permission are refused. */
-  ENFORCE(2);
+  ENFORCE(2),
+  /**
+   * As {@link #OFF} for {@link Principal#LOOPBACK}, and as {@link #ENFORCE} for all other clients.
+   * The default of a new cluster. Needs {@link Level#TENTH}.
+   */
+  TRUST_LOOPBACK(3);
 
   private final int code;
 
@@ -27,7 +32,12 @@ public enum AuthMode {
 
   /** The name that clients use. */
   public String text() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Whether this mode refuses the requests of some clients for lack of a permission. */
+  public boolean enforces() {
+    return this == ENFORCE || this == TRUST_LOOPBACK;
   }
 
   /** The mode with this {@link #text}; null if there is none. */

@@ -78,7 +78,7 @@ public record CommandTraits(
 
   /** The values of {@link AuthMode} in which the permissions of a command are enforced. */
   public enum Enforcement {
-    /** Only in {@link AuthMode#ENFORCE}. */
+    /** Only if the mode enforces them for the client. */
     BY_MODE,
     /** In every mode, because the command changes users, roles, tokens or the mode. */
     ALWAYS
@@ -345,6 +345,9 @@ public record CommandTraits(
   }
 
   private static int levelOf(Command.ChangeAccess command) {
+    if (command.change().equals(new AccessChange.SetMode(AuthMode.TRUST_LOOPBACK))) {
+      return Level.TENTH;
+    }
     return command.change() instanceof AccessChange.PutRole(Role role)
         ? role.permissions().stream().mapToInt(one -> one.on().level()).max().orElse(SECOND)
         : SECOND;

@@ -17,6 +17,12 @@ public record Principal(String user, String token) {
   /** A client without valid credentials. An administrator can give roles to this user. */
   public static final Principal ANONYMOUS = new Principal("anonymous", "");
 
+  /**
+   * A client without credentials at a port that has no TLS and listens only on loopback. It is the
+   * user {@code anonymous}, and differs only in {@link AuthMode#TRUST_LOOPBACK}.
+   */
+  public static final Principal LOOPBACK = new Principal(ANONYMOUS.user(), "loopback");
+
   /** A client that may do everything, because it could also change the files of a node. */
   public static final Principal ADMINISTRATOR = new Principal(NODES, "admin");
 
@@ -50,6 +56,11 @@ public record Principal(String user, String token) {
   /** Whether this is a node or an {@link #ADMINISTRATOR}. */
   public boolean isTrusted() {
     return user.equals(NODES);
+  }
+
+  /** Whether the client has sent no credentials. */
+  public boolean isAnonymous() {
+    return equals(ANONYMOUS) || equals(LOOPBACK);
   }
 
   /** The text in log entries. */

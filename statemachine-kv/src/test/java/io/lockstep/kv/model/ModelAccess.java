@@ -204,6 +204,11 @@ public final class ModelAccess {
     owners.compute(lease, (_, _) -> List.of("anonymous", "lockstep").contains(user) ? null : user);
   }
 
+  boolean isEnforcedFor(String principal) {
+    return mode == AuthMode.ENFORCE
+        || mode == AuthMode.TRUST_LOOPBACK && !principal.equals("anonymous loopback");
+  }
+
   boolean isKnown(String principal) {
     return allows(principal, new Need.OnLease(NO_LEASE, Verb.READ));
   }
@@ -227,7 +232,8 @@ public final class ModelAccess {
 
   /** Returns the refusal of a request that is not permitted, or null if it is permitted. */
   @Nullable AppliedResult refusal(Request request) {
-    boolean judged = mode == AuthMode.ENFORCE || request.command() instanceof ChangeAccess;
+    boolean judged =
+        isEnforcedFor(request.principal()) || request.command() instanceof ChangeAccess;
     if (!judged) {
       return null;
     }
@@ -289,7 +295,8 @@ public final class ModelAccess {
   }
 
   boolean allows(String principal, Need need) {
-    Principal client = Principal.parse(principal);
+    Principal client =
+        Principal.parse(principal.equals("anonymous loopback") ? "anonymous" : principal);
     if (client.user().equals("lockstep")) {
       return true;
     }

@@ -1,6 +1,5 @@
 package io.lockstep.kv.model;
 
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.Revert;
@@ -149,7 +148,7 @@ final class ModelReverts {
   }
 
   private @Nullable Failure forbidden(Bytes key) {
-    if (model.access.mode != AuthMode.ENFORCE) {
+    if (!model.access.isEnforcedFor(model.clock.principal)) {
       return null;
     }
     Transaction read =
@@ -204,7 +203,7 @@ final class ModelReverts {
       } else if (!sameLease
           || !old.value().equals(now.value())
           || !old.contentType().equals(now.contentType())) {
-        boolean judged = !sameLease && model.access.mode == AuthMode.ENFORCE;
+        boolean judged = !sameLease && model.access.isEnforcedFor(model.clock.principal);
         Need missing = judged ? model.access.missing(model.clock.principal, putOf(old)) : null;
         if (missing != null) {
           return new Failure.Forbidden(missing);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AclEntry;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.EditNodes;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Failure;
@@ -105,7 +104,7 @@ final class ModelTree {
 
   private boolean roleAllows(String client, Verb verb, String path) {
     KeyRange subtree = KeyRange.prefix(Bytes.utf8(path.equals("/") ? path : path + "/"));
-    return model.access.mode != AuthMode.ENFORCE
+    return !model.access.isEnforcedFor(client)
         || model.access.allows(client, new Need.OnName(ObjectKind.TREE, verb, Bytes.utf8(path)))
         || model.access.allows(client, new Need.OnRange(ObjectKind.TREE, verb, subtree));
   }
@@ -460,7 +459,7 @@ final class ModelTree {
       all.add(new Identity("ip", "10.0.0.0/8"));
     }
     boolean administers =
-        model.access.mode == AuthMode.ENFORCE
+        model.access.isEnforcedFor(model.clock.principal)
             && roleAllows(model.clock.principal, Verb.ADMIN, path);
     require(
         administers

@@ -24,6 +24,7 @@ public final class AccessGenerator {
   private final SplittableRandom random;
   private boolean shards;
   private boolean tree;
+  private boolean loopback;
 
   public AccessGenerator(SplittableRandom random) {
     this.random = random;
@@ -39,14 +40,22 @@ public final class AccessGenerator {
     tree = true;
   }
 
+  /** Also generates the mode and the clients for loopback. Call it once the level is the tenth. */
+  public void addLoopback() {
+    loopback = true;
+  }
+
   public Request next() {
     long ifVersion = random.nextInt(12) == 0 ? random.nextInt(1, 2_000) : 0;
     String principal = random.nextInt(10) == 0 ? any(USERS) : "lockstep admin";
     return new Request(principal, null, new ChangeAccess(ifVersion, change()));
   }
 
-  /** Returns the same request from a client that sometimes uses a token. */
+  /** Returns the same request from a client that sometimes uses a token, or is at loopback. */
   public Request withToken(Request request) {
+    if (loopback && request.principal().equals("anonymous") && random.nextInt(4) > 0) {
+      return new Request("anonymous loopback", request.key(), request.command());
+    }
     return random.nextInt(8) > 0
         ? request
         : new Request("somebody t" + random.nextInt(3), request.key(), request.command());
@@ -57,7 +66,9 @@ public final class AccessGenerator {
     return switch (random.nextInt(20)) {
       case 0 -> new AccessChange.SetMode(random.nextInt(3) == 0 ? AuthMode.ENFORCE : AuthMode.OFF);
       case 1, 2, 3, 4 -> new AccessChange.SetMode(AuthMode.OFF);
-      case 5 -> new AccessChange.SetMode(AuthMode.OBSERVE);
+      case 5 ->
+          new AccessChange.SetMode(
+              loopback && random.nextBoolean() ? AuthMode.TRUST_LOOPBACK : AuthMode.OBSERVE);
       case 6 -> new AccessChange.RemoveUser(any(USERS));
       case 7 -> new AccessChange.RemoveRole(any(ROLES));
       case 8, 9, 10 -> token();

@@ -1,5 +1,6 @@
 package io.lockstep.system.harness;
 
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.NodeConfig;
@@ -120,6 +121,7 @@ public final class MonitoredNode implements AutoCloseable {
         50_000,
         NodeConfig.Timing.LAN,
         64 << 20,
+        AuthMode.TRUST_LOOPBACK,
         null,
         null,
         new ClientRules(List.of(), 20_000, 2_000, 4_000, 15_000, tree, null, List.of()),

@@ -2,6 +2,7 @@ package io.lockstep.system.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Level;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
@@ -172,6 +173,7 @@ class ReleasedDataTest {
         50_000,
         Timing.LAN,
         64 << 20,
+        AuthMode.TRUST_LOOPBACK,
         null,
         URI.create(ReleasedDataMain.CLIENT_URL),
         rulesWithZooKeeper(),

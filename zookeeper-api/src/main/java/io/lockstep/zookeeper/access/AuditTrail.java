@@ -42,7 +42,7 @@ public final class AuditTrail {
   /** Reports a read for which the roles lack {@code missing}. */
   public void readLacks(KvView view, OpCode operation, Need missing) {
     count(operation, missing);
-    if (view.access().mode() == AuthMode.ENFORCE) {
+    if (user.mode(view) == AuthMode.ENFORCE) {
       readRefused(view, operation, missing);
     }
   }
@@ -59,7 +59,7 @@ public final class AuditTrail {
 
   /** Reports a write that has its outcome. */
   public void written(KvView view, OpCode operation, List<TreeStep> steps, WriteOutcome outcome) {
-    Need missing = view.access().mode() == AuthMode.OFF ? null : missing(view, steps, outcome);
+    Need missing = user.mode(view) == AuthMode.OFF ? null : missing(view, steps, outcome);
     if (missing != null) {
       count(operation, missing);
     }

@@ -2,6 +2,7 @@ package io.lockstep.zookeeper.access;
 
 import io.lockstep.http.auth.Caller;
 import io.lockstep.http.auth.Login;
+import io.lockstep.http.auth.Permissions;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessToken;
@@ -20,6 +21,7 @@ public final class ClientUser {
   final PortAccess port;
   final String address;
   private final @Nullable ClientIdentity certificate;
+  private final boolean isLocal;
   private Caller caller;
   private boolean isLoggedIn;
   private boolean isGuest;
@@ -29,11 +31,14 @@ public final class ClientUser {
    * Identifies a new connection.
    *
    * @param certificate null if the port has no TLS
+   * @param isLocal whether the port has no TLS and listens only on loopback
    */
-  public ClientUser(PortAccess port, String address, @Nullable ClientIdentity certificate) {
+  public ClientUser(
+      PortAccess port, String address, @Nullable ClientIdentity certificate, boolean isLocal) {
     this.port = port;
     this.address = address;
     this.certificate = certificate;
+    this.isLocal = isLocal;
     this.caller =
         certificate instanceof ClientIdentity.Known known && known.namesUser()
             ? Caller.of(known.toPrincipal(), "certificate")
@@ -41,7 +46,17 @@ public final class ClientUser {
   }
 
   public Caller caller() {
-    return caller;
+    return isLocal && !isLoggedIn ? Caller.atLoopback(port.coordinator.view()) : caller;
+  }
+
+  /** The mode that applies to this client: off, observe or enforce. */
+  public AuthMode mode(KvView view) {
+    return Permissions.modeOf(this::caller, view);
+  }
+
+  /** Why a cluster without users refuses this client, with the remedy; null if it does not. */
+  public @Nullable String firstUserAdvice(KvView view) {
+    return port.control.firstUserAdvice().of(view, caller(), certificate != null);
   }
 
   public String name() {
@@ -136,7 +151,7 @@ public final class ClientUser {
 
   /** Whether a session belongs to the credentials of this connection. */
   public boolean owns(KvView view, long session) {
-    return ownerOf(view, session).equals(caller.principal().text());
+    return ownerOf(view, session).equals(caller().principal().text());
   }
 
   /**
@@ -174,10 +189,11 @@ public final class ClientUser {
 
   private boolean needsPlaceOfGuest(KvView view, long session) {
     String owner =
-        view.tree().session(session) == null ? caller.principal().text() : ownerOf(view, session);
-    boolean isStranger = owner.equals(Principal.ANONYMOUS.text());
+        view.tree().session(session) == null ? caller().principal().text() : ownerOf(view, session);
+    boolean isStranger = Principal.parse(owner).isAnonymous();
     return isStranger && lacksCredentials(view)
-        || isEnforced(view) && !view.treeAccess(owner, List.of()).hasAnyPermission();
+        || view.access().isEnforcedFor(owner)
+            && !view.treeAccess(owner, List.of()).hasAnyPermission();
   }
 
   private boolean isKnown(KvView view) {
@@ -190,6 +206,6 @@ public final class ClientUser {
   }
 
   private static boolean isEnforced(KvView view) {
-    return view.access().mode() == AuthMode.ENFORCE;
+    return view.access().mode().enforces();
   }
 }

@@ -55,6 +55,10 @@ final class Logins {
       return responder.refuseSasl(first, ErrorCodes.SASL_REQUIRED);
     }
     if (connection.access.user.beginRequests()) {
+      String advice = connection.access.user.firstUserAdvice(shared.parts.coordinator().view());
+      if (advice != null) {
+        connection.log("gets NoAuth, because " + advice);
+      }
       connection.checkAccess();
     }
     return connection.takesRequests();

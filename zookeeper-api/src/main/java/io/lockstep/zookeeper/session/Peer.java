@@ -10,9 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param localPort the port to which it has connected
  * @param certificate the result of its TLS handshake; null if the port has no TLS
  * @param subject of its certificate; empty without one
+ * @param isLocal whether the port has no TLS and listens only on loopback
  */
 public record Peer(
-    String host, int port, int localPort, @Nullable ClientIdentity certificate, String subject) {
+    String host,
+    int port,
+    int localPort,
+    @Nullable ClientIdentity certificate,
+    String subject,
+    boolean isLocal) {
   /** The host and the port. */
   public String address() {
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;

@@ -44,7 +44,7 @@ final class SessionAccess {
   SessionAccess(SessionParts parts, Peer peer) {
     this.coordinator = parts.coordinator();
     this.peer = peer;
-    user = new ClientUser(parts.access(), peer.host(), peer.certificate());
+    user = new ClientUser(parts.access(), peer.host(), peer.certificate(), peer.isLocal());
     quota = new ClientQuota(user);
     identities.add(new Identity(Identity.IP, peer.host()));
     if (peer.certificate() instanceof ClientIdentity.Known) {
@@ -60,7 +60,7 @@ final class SessionAccess {
   /** Why the client gets no figures of the node in this state; null if it gets them. */
   @Nullable String refusalOfFigures(KvView view) {
     boolean mayRead =
-        view.access().mode() != AuthMode.ENFORCE
+        user.mode(view) != AuthMode.ENFORCE
             || view.authorization(principal()).allows(Need.on(ObjectKind.CLUSTER, Verb.READ));
     return mayRead
         ? user.refusalOfRequests(view)
@@ -110,8 +110,7 @@ final class SessionAccess {
 
   /** Reports a request that does not write, if the client lacks a right for it. */
   void report(KvView view, Packet packet, AuditTrail audit) {
-    Need missing =
-        view.access().mode() == AuthMode.OFF ? null : missing(in(view), packet.request());
+    Need missing = user.mode(view) == AuthMode.OFF ? null : missing(in(view), packet.request());
     if (missing != null) {
       audit.readLacks(view, packet.operation(), missing);
     } else if (audit.isOn()

@@ -221,9 +221,13 @@ class LoginsTest {
   @Test
   void certificateNamesTheUserAndIsOptionalOnlyWhilePermissionsAreEnforced() {
     PortAccess access = port.access();
-    assertEquals("app", new ClientUser(access, "a", new ClientIdentity.Known("app", false)).name());
+    assertEquals(
+        "app",
+        new ClientUser(access, "a", new ClientIdentity.Known("app", false), /* isLocal= */ false)
+            .name());
 
-    ClientUser without = new ClientUser(access, "a", new ClientIdentity.Anonymous());
+    ClientUser without =
+        new ClientUser(access, "a", new ClientIdentity.Anonymous(), /* isLocal= */ false);
     assertNull(without.refusal(view()));
     assertEquals("anonymous", without.name());
     port.users.mode(AuthMode.OBSERVE);

@@ -93,7 +93,9 @@ class QuotasTest {
     client.zk().delete("/a", -1);
 
     ClientQuota quota =
-        new ClientQuota(new ClientUser(port.access(), "a", new ClientIdentity.Known("app", false)));
+        new ClientQuota(
+            new ClientUser(
+                port.access(), "a", new ClientIdentity.Known("app", false), /* isLocal= */ false));
     assertFalse(quota.admit(new ClientRequest.Sync("/")));
     assertTrue(quota.admit(new ClientRequest.Close()));
 

@@ -80,7 +80,9 @@ final class TestClient implements Wire {
 
   TestClient(TestLoop loop) {
     this.loop = loop;
-    connection = loop.sessions.accept(this, new Peer("10.0.0.1", 5_000, 2_181, null, ""));
+    connection =
+        loop.sessions.accept(
+            this, new Peer("10.0.0.1", 5_000, 2_181, null, "", /* isLocal= */ false));
   }
 
   static TestClient open(TestLoop loop) {

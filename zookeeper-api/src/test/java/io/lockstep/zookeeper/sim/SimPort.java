@@ -113,7 +113,7 @@ public final class SimPort implements ClientLoop {
   /** Must run on this loop. */
   public ClientConnection accept(Wire wire, int clientPort) {
     return Objects.requireNonNull(sessions)
-        .accept(wire, new Peer("10.0.0.1", clientPort, 2181, null, ""));
+        .accept(wire, new Peer("10.0.0.1", clientPort, 2181, null, "", /* isLocal= */ false));
   }
 
   /** The loop stops with the node's threads, and sometimes lags behind them. */

@@ -65,19 +65,26 @@ public final class AuthCommands {
     enum Mode {
       OFF,
       OBSERVE,
-      ENFORCE
+      ENFORCE,
+      TRUST_LOOPBACK;
+
+      @Override
+      public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+      }
     }
 
     @Parameters(
         paramLabel = "MODE",
         description =
-            "off allows every request. observe allows them too, but lists those"
-                + " without permission. enforce refuses those.")
+            "off allows every request. observe allows them too, but lists those without permission."
+                + " enforce refuses those. trust-loopback refuses them too, except from a client"
+                + " without credentials at a loopback port without TLS.")
     Mode mode = Mode.OFF;
 
     @Override
     protected int run() {
-      Json body = Json.object().put("mode", mode.name().toLowerCase(Locale.ROOT));
+      Json body = Json.object().put("mode", mode.toString());
       Json result = post(AUTH, body, Retry.REPEATABLE);
       output().result(result, "The mode of permissions is " + result.text("mode") + ".");
       return ExitStatus.OK;

@@ -129,7 +129,7 @@ public final class MemberAddCommand extends AdminCommand {
       output()
           .note(
               "the node needs the folder that 'lockstep certs node " + id + " --host NAME' writes");
-    } else if (get("/v1/auth").text("mode").equals("enforce")) {
+    } else if (needsToken(get("/v1/auth"))) {
       command.addAll(List.of("--join-token-file", "join.token"));
       output()
           .note(
@@ -137,6 +137,12 @@ public final class MemberAddCommand extends AdminCommand {
                   + " --out join.token', for a user with cluster:read,admin");
     }
     return command;
+  }
+
+  /** Unless this command uses the socket, the new member calls the same endpoint. */
+  private static boolean needsToken(Json auth) {
+    return auth.text("mode").equals("enforce")
+        || auth.flag("enforced") && !auth.text("credential").equals("admin.sock");
   }
 
   private void awaitRole(String role, Duration limit) throws InterruptedException {

@@ -17,12 +17,13 @@ record AccessClient(Api api) implements AccessControl {
 
   @Override
   public Mode mode() {
-    return Names.constant(Mode.class, api.call(Request.get(AUTH)).json().text("mode"));
+    return Names.constant(
+        Mode.class, api.call(Request.get(AUTH)).json().text("mode").replace('-', '_'));
   }
 
   @Override
   public void setMode(Mode mode) {
-    set(Request.post(AUTH), "mode", Names.of(mode));
+    set(Request.post(AUTH), "mode", Names.of(mode).replace('_', '-'));
   }
 
   @Override

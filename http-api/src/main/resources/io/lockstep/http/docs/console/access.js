@@ -33,6 +33,9 @@ export const Names = ({ of }) => of.map((name, i) => html`${i > 0 && ", "}<${Tex
 
 export function ModeNote() {
   const { mode } = useSession().auth;
+  if (mode === "trust-loopback") {
+    return html`<${Note}>The mode is <b>${mode}</b>: roles limit every client, except one without credentials at a loopback port without TLS.<//>`;
+  }
   return mode !== "enforce" && html`
     <${Note}>The mode is <b>${mode}</b>, so permissions protect only users and roles. <code>lockstep auth mode enforce</code> enforces all.<//>`;
 }

@@ -29,7 +29,7 @@ const overlaps = (range, from, to) => (to === undefined || range.from < to) && (
 /** The permissions in a response of /v1/auth. Users and roles are protected in every mode. */
 export function permissionsOf(auth) {
   const ranges = (on, verb) =>
-    auth.mode === "enforce" || on === "user"
+    auth.enforced || on === "user"
       ? auth.permissions.filter((permission) => permission.on === on && permission.may === verb).map(rangeOf)
       : [{ from: "" }];
   return {
