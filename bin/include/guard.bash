@@ -10,6 +10,7 @@
 # The client writes these lines to stdin, each after an empty line:
 #   deadline TERM KILL   the times at which to send SIGTERM and SIGKILL
 #   adopt N PID          the command is the leader of this session
+#   follow N FD PIPE     each process whose descriptor FD is this "pipe:[INODE]" belongs to the command, so daemons stay
 #   last                 no further command follows, so exit when no process is left
 #   start N PIPE TEXT    let the command begin, by writing the text to this pipe
 #   forward N SIGNAL     send the signal to the process group of the command; except for WINCH, its descendants then stay
@@ -33,14 +34,16 @@ id=$1
 term_at='' kill_at='' # the deadlines
 last_adopted=''       # set if no further command follows
 closed=''             # set after the end of stdin
+descriptor=''         # the FD of `follow`, which is the same for all commands
 scan_at=0             # the time of the next scan; 0 means at once
 
 # The commands are the rows of a table. Bash has no records, so each column is an array with the index N.
 # `adopt` adds a row, and `finish` removes it.
 #
-# Six columns describe the processes of a command. The scans keep them up to date.
+# Seven columns describe the processes of a command. The scans keep them up to date.
 leader_of=()      # the id of its first process, which never changes
-sessions_of=()    # its own session, and those of its descendants at a signal or while it ends
+pipe_of=()        # the pipe that its processes inherit; no entry if its daemons may leave
+sessions_of=()    # its own session, and those of its descendants at a signal, while it ends, or if it has a pipe
 tree_of=()        # "TIME:SESSIONS:PROCESSES" of the last scan that found its first process
 processes_of=()   # its processes at the last scan
 targets_of=()     # the same as arguments of kill: whole groups where possible, which includes new children
@@ -104,7 +107,7 @@ list_candidates() {
 }
 
 # Succeeds if each known process still runs in the group of its leader, as at the last scan. Without a new
-# process, a scan would then change nothing. This check uses only builtins, and a scan needs three programs.
+# process, a scan would then change nothing. This check uses only builtins, and a scan needs up to four programs.
 all_in_their_groups() {
   local n pid stat fields
   has_commands && ! any_ending || return
@@ -123,17 +126,21 @@ all_in_their_groups() {
 # scan TIME: sets `sessions_of`, `processes_of` and `targets_of`, or fails after TIME. A process that hangs
 # in the kernel can block the readers of its environ file.
 scan() {
-  local time=$(($1 > 0 ? $1 : 1)) seconds result commands='' n i former_forks=$forks
+  local time=$(($1 > 0 ? $1 : 1)) seconds result commands='' pipes='' n i former_forks=$forks
   printf -v seconds '%d.%02d' $((time / 100)) $((time % 100))
   count_forks
   ((forks - former_forks < pid_max / 4)) || first_id= # the ids may have gone through a whole cycle
   for n in "${!leader_of[@]}"; do commands+="$n ${sessions_of[n]},"; done
+  for n in "${!pipe_of[@]}"; do pipes+="$n ${pipe_of[n]} "; done
   IFS=: read -r -t "$seconds" -a result < <(
     exec 4>&-
     list_candidates
     [[ ! $has_new ]] && all_in_their_groups && echo && exit
-    { grep -aoHE "$id\.[0-9]+" "${folders[@]/%//environ}"; exec cat "${folders[@]/%//stat}"; } |
-      awk -v "commands=$commands" "$SELECT_PROCESSES"
+    {
+      grep -aoHE "$id\.[0-9]+" "${folders[@]/%//environ}"
+      [[ ! $pipes ]] || ls -dnq "${folders[@]/%//fd/$descriptor}"
+      exec cat "${folders[@]/%//stat}"
+    } | awk -v "commands=$commands" -v "pipes=$pipes" "$SELECT_PROCESSES"
   ) || { forks=$former_forks; return 1; }
   # Each id is read by two scans, because a process that is just starting can be invisible.
   first_id=$last_id last_id=$!
@@ -141,7 +148,7 @@ scan() {
     kill_if_due
     n=${result[i]}
     # A command that still works may be starting a daemon that leaves the guard on purpose.
-    if [[ ${ending_since[n]} ]]; then sessions_of[n]=${result[i + 1]}; else drop_ended_sessions "$n" "${result[i + 1]}"; fi
+    if [[ ${ending_since[n]}${pipe_of[n]} ]]; then sessions_of[n]=${result[i + 1]}; else drop_ended_sessions "$n" "${result[i + 1]}"; fi
     processes_of[n]=${result[i + 2]} targets_of[n]=${result[i + 3]}
     [[ "${processes_of[n]} " != *" ${leader_of[n]} "* ]] || tree_of[n]=$now:${result[i + 1]}:${processes_of[n]}
   done
@@ -234,7 +241,7 @@ adopt() { # adopt N PID
 }
 
 finish() { # finish N
-  unset {leader,sessions,tree,processes,targets,empty_scans}"_of[$1]"
+  unset {leader,pipe,sessions,tree,processes,targets,empty_scans}"_of[$1]"
   unset {ending_since,draining_since,term_due,cancelled,kill_rounds,expiry,forwards_due}"[$1]"
   echo "empty $1"
 }
@@ -265,6 +272,7 @@ obey() {
 obey_for_command() {
   local pid=${leader_of[$2]}
   case $1 in
+    follow) descriptor=$3 pipe_of[$2]=$4 ;;
     start) start "${@:2}" ;;
     forward) forward "$2" "$3" ;;
     notify) [[ " ${sessions_of[$2]} " != *" $pid "* ]] || kill "-$3" "$pid" ;;
@@ -406,14 +414,13 @@ await_message() { # await_message TIME
 read -r pid_max 2> /dev/null < /proc/sys/kernel/pid_max || pid_max=4194304
 coproc deputy { cover_scans; }
 skip_older_processes
-exec 4> "$2" && hash grep sleep && scan 6000 || exit 1
+exec 4> "$2" && hash grep ls sleep && scan 6000 || exit 1
 echo ready
 
 until [[ $last_adopted ]] && ! has_commands; do
   read_clock
   if [[ ! $closed ]] && read -t 0; then
-    # shellcheck disable=SC2086 # Each word of the message is an argument.
-    if read -r message; then obey $message; else closed=1 last_adopted=1; kill_all; fi
+    if read -r -a message; then obey "${message[@]}"; else closed=1 last_adopted=1; kill_all; fi
     continue
   fi
   kill_if_due # only now, because an unread message may have a later deadline

@@ -29,16 +29,19 @@ open_pipe() { # open_pipe READER WRITER
 # Bash gives a background process /dev/null as its input, and makes it ignore SIGINT and SIGQUIT.
 # `<&0` and `trap -` undo that.
 start_command() { # start_command N JVM_COMMAND... -- COMMAND...
-  local number=$1
+  # shellcheck disable=SC2154 # open_pipe sets start_in.
+  local number=$1 own_start=$start_in
   while [ "$1" != -- ]; do shift; done
   (
     trap - "${signals[@]}"
+    # The guard finds the processes of a shard by this descriptor, so it must differ from that of the waiting subshell.
+    ((number == 0)) || exec {own_start}<&"$start_in" {start_in}<&-
     # shellcheck disable=SC2154 # open_pipe sets these variables.
     exec {signals_in}<&- {exit_in}<&- {start_out}>&- {result_out}>&-
     # shellcheck disable=SC2030 # Only this child needs the locale.
     export LC_ALL=C
-    # shellcheck disable=SC2154 # open_pipe sets start_in and exit_out.
-    exec setsid "$BASH" -p "$home/bin/include/start.bash" "$start_in" "$exit_out" "$number" "${@:2}"
+    # shellcheck disable=SC2154 # open_pipe sets exit_out.
+    exec setsid "$BASH" -p "$home/bin/include/start.bash" "$own_start" "$exit_out" "$number" "${@:2}"
   ) <&0 &
   command_pid=$!
 }
@@ -56,11 +59,13 @@ start_jvm() { # start_jvm JVM_COMMAND...
 
 # Sets `ending` to the status of the command, and adds " signal" if it has died of one. `wait` returns 137 after
 # SIGKILL and after `exit 137`, but prints a message only after the signal. The pipe takes that message.
-# Bash prints none for SIGPIPE and for the signals that this process ignores.
+# Without job control, bash prints none for SIGINT, SIGTERM, SIGPIPE and the signals that this process ignores.
 wait_for_command() { # wait_for_command READER WRITER
+  set -m
   wait "$command_pid" 2>&"$2"
   ending=$?
-  ! read -t 0 <&"$1" || ending+=' signal'
+  set +m
+  ((ending <= 128)) || ! read -t 0 <&"$1" || ending+=' signal'
 }
 
 # Returns the exit status of the JVM.

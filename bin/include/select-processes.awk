@@ -1,11 +1,13 @@
 # Finds the processes of each command in the text of /proc. guard.bash runs this program for each scan.
 #
 # The variable `commands` has "N SESSION...," for each command: its number and its known sessions.
-# The input has two kinds of lines:
+# The variable `pipes` has "N pipe:[INODE]" for each command whose processes inherit a pipe.
+# The input has three kinds of lines:
+#   l... /proc/PID/fd/FD -> pipe:[INODE]          a line of ls: this process has that pipe open
 #   /proc/PID/environ:ID.N                        the environment of this process has the id of command N
 #   PID (NAME) STATE PARENT GROUP SESSION ...     the file /proc/PID/stat
 #
-# A process belongs to a command if it is in one of its sessions, has its id, or is the child of a
+# A process belongs to a command if it is in one of its sessions, has its id or its pipe, or is the child of a
 # process that belongs to it. The first of these reasons decides.
 #
 # The output is one line, with "N:SESSIONS:PROCESSES:TARGETS:" for each command.
@@ -20,6 +22,16 @@ BEGIN {
     for (j = split(list[i], words, " "); j > 1; j--) session_owner[words[j]] = marked[words[j]] = words[1]
     processes[words[1]] = ""
   }
+  for (i = split(pipes, words, " "); i > 0; i -= 2) pipe_owner[words[i]] = words[i - 1]
+}
+
+# The target of another descriptor can have any name, so the path must begin at the first slash.
+!within_name && /^l/ {
+  if ($0 ~ "^[^/]*/proc/[0-9]+/fd/[0-9]+ -> [^ ]+$" && $NF in pipe_owner) {
+    split($0, path, "/")
+    marked[path[3]] = pipe_owner[$NF]
+  }
+  next
 }
 
 /^\/proc\/[0-9]+\/environ:/ {

@@ -12,19 +12,21 @@ import (
 
 // A state is what a poll has found out about a command.
 type state struct {
-	hasExited bool  // The first process has exited.
-	status    int   // of the first process, as a shell reports it; 0 unless hasExited
-	hasEnded  bool  // No process of the command is left. It implies hasExited.
-	daemons   []int // the orphans that have left the command; nil unless hasEnded
+	hasExited bool // The first process has exited.
+	status    int  // of the first process, as a shell reports it; 0 unless hasExited
+	signalled bool // The first process has died of a signal.
+	hasEnded  bool // No process of the command is left. It implies hasExited.
 }
 
 // A command knows which descendants of the holder belong to the user's command, and signals them.
-// A process belongs to it if it is in one of its sessions, has the run id in its environment, or descends from such a process.
+// If daemons can leave, a process belongs to it only if it is in one of its sessions, has the run id in its environment, or descends from such a process.
 type command struct {
 	all   *descendants
 	runID string
 	first int // the pid of the process that the holder has started; valid until state.hasExited
 	state state
+
+	daemonsLeave bool // Otherwise each descendant belongs to the command.
 
 	// The sessions whose processes belong to the command, whatever their environment. It never shrinks.
 	sessions map[int]bool
@@ -35,14 +37,17 @@ type command struct {
 	leavingSince time.Duration // the first poll that found this list
 }
 
-func newCommand(all *descendants, first int, runID string) *command {
+func newCommand(all *descendants, first int, runID string, keepsDaemons bool) *command {
 	orphans := &orphanTracker{all: all, first: first}
-	return &command{all: all, runID: runID, first: first, sessions: map[int]bool{first: true}, orphans: orphans}
+	return &command{
+		all: all, runID: runID, first: first, daemonsLeave: all.hasProc && !keepsDaemons,
+		sessions: map[int]bool{first: true}, orphans: orphans,
+	}
 }
 
 // poll reaps the children that have ended. The caller repeats it at least once in a tick.
 func (c *command) poll() state {
-	if !c.state.hasExited && c.all.hasProc {
+	if !c.state.hasExited && c.daemonsLeave {
 		c.orphans.update()
 	}
 	hasChildren := reap(0, func(pid int, status syscall.WaitStatus) {
@@ -52,7 +57,7 @@ func (c *command) poll() state {
 	})
 	if !hasChildren {
 		c.state.hasEnded = true
-	} else if c.state.hasExited && c.all.hasProc {
+	} else if c.state.hasExited && c.daemonsLeave {
 		c.findDaemons()
 	}
 	return c.state
@@ -60,8 +65,8 @@ func (c *command) poll() state {
 
 // exited trusts only the wait status to show a death by signal, because a command may itself exit with 137.
 func (c *command) exited(status syscall.WaitStatus) {
-	c.state.hasExited, c.state.status = true, statusOf(status)
-	if status.Signaled() && c.all.hasProc {
+	c.state.hasExited, c.state.status, c.state.signalled = true, statusOf(status), status.Signaled()
+	if c.state.signalled && c.daemonsLeave {
 		c.bindSessions(c.orphans.formerDescendants())
 	}
 }
@@ -83,14 +88,14 @@ func (c *command) findDaemons() {
 	if children == nil || !slices.Equal(children, c.leaving) {
 		c.leaving, c.leavingSince = children, now()
 	} else if now()-c.leavingSince >= tick {
-		c.state.hasEnded, c.state.daemons = true, children
+		c.state.hasEnded = true
 	}
 }
 
 // isDaemon reports whether an orphan is a daemon that has left the command. It
 // and all its descendants then have a new session, and lack the run id.
 func (c *command) isDaemon(pid int) bool {
-	if !c.all.hasProc || c.sessions[sessionOf(pid)] {
+	if !c.daemonsLeave || c.sessions[sessionOf(pid)] {
 		return false
 	}
 	environment, err := environmentOf(pid)
@@ -111,7 +116,7 @@ func (c *command) signalFirst(signal syscall.Signal) { _ = syscall.Kill(c.first,
 
 // signalGroup first binds the sessions of the members, because the death of a parent must not make its child a daemon.
 func (c *command) signalGroup(signal syscall.Signal) {
-	if interruptions[signal] != "" && c.all.hasProc { // Without /proc, no process can leave.
+	if interruptions[signal] != "" && c.daemonsLeave {
 		c.bindSessions(c.members())
 	}
 	_ = syscall.Kill(-c.first, signal) // The process may belong to another user.

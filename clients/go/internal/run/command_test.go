@@ -92,8 +92,8 @@ func TestChildStaysWithTheCommandOnlyIfASignalHasTakenItsParent(t *testing.T) {
 				present += tick
 				return c.poll().hasEnded
 			})
-			if (len(c.state.daemons) == 0) != test.stays || exists(fmt.Sprint("/proc/", pid)) == test.stays {
-				t.Error("the child is", pid, "and the daemons are", c.state.daemons)
+			if exists(fmt.Sprint("/proc/", pid)) == test.stays {
+				t.Error("wrong fate of the child", pid)
 			}
 		})
 	}
@@ -123,7 +123,7 @@ func startScript(t *testing.T, all *descendants, script string) (*command, int) 
 		pid = pidsIn(text)[0]
 		return nameOf(pid) != "sh"
 	})
-	return newCommand(all, first, variables["LOCKSTEP_RUN"]), pid
+	return newCommand(all, first, variables["LOCKSTEP_RUN"], false), pid
 }
 
 func isZombie(pid int) bool {

@@ -153,7 +153,7 @@ func (h *holder) run(grant *lockstep.Grant) {
 		if err != nil {
 			return nil, err
 		}
-		return newCommand(h.descendants, first, runID), nil
+		return newCommand(h.descendants, first, runID, h.call.verb == "elect"), nil
 	}
 	if h.supervisor.start(launch) {
 		h.guard.send(startedMessage, grant.Token())
@@ -189,7 +189,7 @@ func (h *holder) skip(err error) error {
 			reason += " (held by " + problem.Holder.Owner + ")"
 		}
 		if h.call.verb == "once" {
-			reason += ": another host runs it; try again later to take over if it fails"
+			reason += ": another run goes on; try again later to take over if it fails"
 		} else {
 			reason += ": try again later, or give a longer --wait"
 		}

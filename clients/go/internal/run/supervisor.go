@@ -58,6 +58,7 @@ type supervisor struct {
 	phase     phase
 	processes processes     // is nil in starting
 	status    int           // of the first process, from draining on; or of a failed start
+	signalled bool          // The first process has died of a signal.
 	drainedAt time.Duration // the end of draining; has no meaning in other phases
 
 	// The end of the grant: the one that the guard has confirmed, and the last one sent to it.
@@ -128,25 +129,21 @@ func (s *supervisor) supervise(received <-chan message, isLost <-chan struct{}, 
 func (s *supervisor) step() {
 	found := s.processes.poll()
 	if found.hasExited && s.phase == running {
-		s.phase, s.status, s.drainedAt = draining, found.status, now()+drainTime
+		s.phase, s.status, s.signalled, s.drainedAt = draining, found.status, found.signalled, now()+drainTime
 	}
 	if found.hasEnded {
-		s.finish(found.daemons)
+		s.finish()
 		return
 	}
 	s.meetDeadlines()
 	s.offer()
 }
 
-func (s *supervisor) finish(daemons []int) {
+func (s *supervisor) finish() {
 	s.phase = ended
 	// A command is not a success if a signal has ended the work that it left to its children.
 	if s.status == 0 && s.terminating && s.interruption != 0 {
 		s.status = 128 + int(s.interruption)
-	}
-	if s.call.verb == "elect" && len(daemons) > 0 {
-		warn("processes have left the command, and keep running without %s: %s. Run a server in the foreground",
-			s.call.subject(), formatPids(daemons))
 	}
 }
 
@@ -255,11 +252,12 @@ func (s *supervisor) passOn(signal syscall.Signal) {
 }
 
 func (s *supervisor) handleLeftovers() {
-	if s.interruption != 0 || s.failure != "" {
+	if s.interruption != 0 || s.failure != "" || s.signalled {
 		s.terminate()
 		return
 	}
-	note("the command has exited; keeping %s until its processes end: %s", s.call.subject(), formatPids(s.processes.members()))
+	pids := strings.Trim(fmt.Sprint(s.processes.members()), "[]")
+	note("the command has exited; keeping %s until its processes end: %s", s.call.subject(), pids)
 }
 
 // giveUp also ends a command that has survived the SIGTERM of an outage. It does not shorten
@@ -294,5 +292,3 @@ func (s *supervisor) result() string {
 	}
 	return succeeded
 }
-
-func formatPids(pids []int) string { return strings.Trim(fmt.Sprint(pids), "[]") }

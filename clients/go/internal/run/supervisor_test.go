@@ -233,16 +233,10 @@ func TestLeftoversKeepTheGrantUntilAnInterruption(t *testing.T) {
 	}
 }
 
-func TestOnlyElectWarnsOfDaemons(t *testing.T) {
-	for verb, warns := range map[string]bool{"elect": true, "lock": false} {
-		t.Run(verb, func(t *testing.T) {
-			s := started(t, verb)
-			s.found = state{hasExited: true, hasEnded: true, daemons: []int{9}}
-			s.step()
-			s.wantResult("success", "")
-			if got := s.output(); strings.Contains(got, "'name': 9.") != warns {
-				t.Errorf("the output is %q", got)
-			}
-		})
-	}
+func TestOrphansOfACommandThatDiedOfASignalAreEnded(t *testing.T) {
+	s := started(t, "elect")
+	s.found = state{hasExited: true, status: 137, signalled: true}
+	s.runUntil(time.Minute)
+	s.wantSignals("1s all terminated", "6s all killed")
+	s.wantResult("failure;exit status 137", "")
 }

@@ -91,6 +91,11 @@ public final class ElectCommand extends RunCommand<Grant> {
   }
 
   @Override
+  boolean keepsDaemons() {
+    return true;
+  }
+
+  @Override
   Duration waitMax() {
     return wait;
   }

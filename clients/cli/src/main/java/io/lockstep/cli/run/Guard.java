@@ -57,6 +57,9 @@ abstract sealed class Guard implements AutoCloseable permits ScriptGuard, JvmGua
   /** Makes the guard send SIGTERM when a quarter of the ttl is left, and SIGKILL before the end. */
   abstract void setDeadline(Supplier<Duration> remaining, Duration ttl) throws IOException;
 
+  /** Makes the daemons of each command that begins after this call stay with that command. */
+  abstract void keepDaemons();
+
   /** Adopts the {@link #ONLY_COMMAND}. No further command follows. */
   abstract void adoptCommand();
 

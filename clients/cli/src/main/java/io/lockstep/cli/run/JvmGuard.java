@@ -95,6 +95,10 @@ final class JvmGuard extends Guard {
         });
   }
 
+  /** Java cannot see the descriptors of another process, so this guard misses daemons. */
+  @Override
+  void keepDaemons() {}
+
   @Override
   void adoptCommand() {
     add(ONLY_COMMAND);

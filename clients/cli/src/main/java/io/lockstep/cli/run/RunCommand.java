@@ -54,6 +54,11 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
     return "try again later, or give a longer --wait";
   }
 
+  /** Whether a daemon that the command starts stays with the grant. */
+  boolean keepsDaemons() {
+    return false;
+  }
+
   /** Begins to watch the command, which is about to start. */
   abstract Watchdog watchdog(G grant);
 
@@ -72,6 +77,9 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
     try (Closeable reports = launcher.listen(waiter::receive);
         Guard guard = launcher.startGuard()) {
       guard.listen(waiter.events()::add);
+      if (keepsDaemons()) {
+        guard.keepDaemons();
+      }
       onQueued(waiter::showProgress);
       return acquireAndRun(waiter, guard, launcher);
     } finally {

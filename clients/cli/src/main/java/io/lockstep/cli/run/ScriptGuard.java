@@ -8,11 +8,13 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,6 +33,11 @@ final class ScriptGuard extends Guard {
   private final WatchedProcess watched;
   private final BufferedReader reports;
   private final Uptime uptime;
+
+  /** The message {@code follow} of each command that has processes, for the next guard. */
+  private final Map<Long, String> followed = new ConcurrentHashMap<>();
+
+  private boolean keepsDaemons;
 
   private ScriptGuard(
       String id, ScriptLauncher launcher, Map<String, String> scripts, Process process)
@@ -90,12 +97,14 @@ final class ScriptGuard extends Guard {
   private static CommandException cannotStart() {
     return CommandException.refused(
         "cannot start the process that guards the command: it needs Linux with /proc, and setsid,"
-            + " bash, awk, grep, cat and sleep on the PATH");
+            + " bash, awk, grep, cat, ls and sleep on the PATH");
   }
 
   @Override
   ScriptGuard replace() throws IOException {
-    return start(id, launcher, scripts);
+    ScriptGuard next = start(id, launcher, scripts);
+    next.followed.putAll(followed);
+    return next;
   }
 
   @Override
@@ -111,7 +120,11 @@ final class ScriptGuard extends Guard {
         switch (words[0]) {
           case "expired" -> listener.accept(new Event.Expired(Long.parseLong(words[1])));
           case "waiting" -> listener.accept(new Event.Waiting(Long.parseLong(words[1]), words[2]));
-          case "empty" -> listener.accept(new Event.Empty(Long.parseLong(words[1])));
+          case "empty" -> {
+            long command = Long.parseLong(words[1]);
+            followed.remove(command);
+            listener.accept(new Event.Empty(command));
+          }
           case "done" -> {
             return;
           }
@@ -133,6 +146,11 @@ final class ScriptGuard extends Guard {
   }
 
   @Override
+  void keepDaemons() {
+    keepsDaemons = true;
+  }
+
+  @Override
   void adoptCommand() {
     adopt(ONLY_COMMAND, launcher.commandPid());
     send("last");
@@ -141,6 +159,10 @@ final class ScriptGuard extends Guard {
   @Override
   void adopt(long command, long pid) {
     send("adopt " + command + " " + pid);
+    String follow = followed.get(command);
+    if (follow != null) {
+      send(follow);
+    }
   }
 
   @Override
@@ -151,8 +173,24 @@ final class ScriptGuard extends Guard {
   @Override
   void startCommand(long command, Path pipe, String name, long token, String variables) {
     String escapedName = HexFormat.of().withPrefix("\\x").formatHex(CallerBytes.original(name));
-    String text = token + " " + id + "." + command + " " + escapedName + " " + variables;
-    send("start " + command + " " + pipe + " " + text);
+    String text = token + " " + id + "." + command + " " + escapedName;
+    if (keepsDaemons) {
+      follow(command, pipe);
+      text += " inherit";
+    }
+    send("start " + command + " " + pipe + " " + text + " " + variables);
+  }
+
+  /** A daemon can hide its session, its parent and its environment, but it inherits this pipe. */
+  private void follow(long command, Path pipe) {
+    try {
+      String message =
+          "follow " + command + " " + pipe.getFileName() + " " + Files.readSymbolicLink(pipe);
+      followed.put(command, message);
+      send(message);
+    } catch (IOException ignored) {
+      // The process has died before it became the command.
+    }
   }
 
   @Override

@@ -21,6 +21,7 @@ final class ShardRun {
   private final Consumer<Event> events;
   private Event.@Nullable Ready process;
   private @Nullable Integer status;
+  private boolean signalled;
   private boolean cancelled;
   private long cancelledAt;
   private boolean reportedOverdue;
@@ -45,6 +46,7 @@ final class ShardRun {
       guard.startCommand(number, ready.startPipe(), shard.name(), shard.token(), variables);
     } else if (event instanceof Event.Exited exit) {
       status = exit.status();
+      signalled = exit.signalled();
       guard.drain(exit);
     } else if (event instanceof Event.Cancelled || event instanceof Event.Expired) {
       cancelledAt = cancelled ? cancelledAt : System.nanoTime();
@@ -57,7 +59,7 @@ final class ShardRun {
     } else if (event instanceof Event.Empty) {
       empty = true;
     }
-    if (cancelled && hasLeftovers && !terminating) {
+    if ((cancelled || signalled) && hasLeftovers && !terminating) {
       terminating = true;
       guard.terminate(number);
     }
@@ -65,7 +67,7 @@ final class ShardRun {
 
   private void noteLeftovers(String processes) {
     hasLeftovers = true;
-    if (!cancelled) {
+    if (!cancelled && !signalled) {
       output.note(subject() + " has exited; waiting until its processes end: " + processes);
     }
   }

@@ -41,6 +41,7 @@ final class ShardSupervisor {
     this.worker = new ShardWorker(group, output, events::add);
     this.starts = new StartQueue(launcher::requestProcess, System::nanoTime);
     this.guard = launcher.startGuard();
+    guard.keepDaemons();
   }
 
   /** Works until a signal or a failure, and returns the exit status when no process is left. */

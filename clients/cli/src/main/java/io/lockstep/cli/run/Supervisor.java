@@ -186,7 +186,7 @@ final class Supervisor {
   }
 
   private void handleLeftovers(String processes) {
-    if (interruption != null || failure != null) {
+    if (interruption != null || failure != null || (exit != null && exit.signalled())) {
       terminateLeftovers();
     } else {
       output.note(

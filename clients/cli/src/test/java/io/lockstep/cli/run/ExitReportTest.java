@@ -30,6 +30,10 @@ class ExitReportTest {
     "0, exit 137, 137, false",
     "0, kill -KILL $$, 137, true",
     "0, ulimit -c 0; kill -SEGV $$, 139, true",
+    "0, kill -TERM $$, 143, true",
+    "0, kill -USR1 $$, 138, true",
+    "0, exit 143, 143, false",
+    "1, kill -TERM $$, 143, true",
     "1, exit 137, 137, false",
     "1, kill -KILL $$, 137, true"
   })

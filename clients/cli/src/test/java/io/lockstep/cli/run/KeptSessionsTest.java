@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The guard keeps the session of a child only after a signal, and only while it has a process. */
+/**
+ * The guard keeps the session of a child only after a signal or {@code follow}, and only while it
+ * has a process.
+ */
 @Timeout(120)
 class KeptSessionsTest {
   /** Follows the functions of the guard. {@code finds} scans, with a process in each session. */
@@ -31,6 +34,7 @@ class KeptSessionsTest {
       textBlock =
           """
           finds 12 20                                                  | 12
+          obey follow 0 10 pipe; finds 12 20                           | 12 20
           finds 12 20; obey keep 0                                     | 12 20
           finds 12 20; finds; obey keep 0                              | 12 20
           finds 12 20; finds 12; obey keep 0                           | 12

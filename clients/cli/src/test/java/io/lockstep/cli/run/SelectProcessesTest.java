@@ -34,7 +34,8 @@ class SelectProcessesTest {
 
   /**
    * In the input, PID stands for the stat file of a process, and PID=N for the id of command N in
-   * its environment. The result has "N:SESSIONS:PROCESSES:TARGETS" for each command.
+   * its environment. PID:TARGET is its descriptor, and only command 0 has a pipe. The result has
+   * "N:SESSIONS:PROCESSES:TARGETS" for each command.
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -51,6 +52,8 @@ class SelectProcessesTest {
           orphan in a known session  | 0 12 20,   | 24             | 0:20:24:-20
           daemon with the id         | 0 12,      | 23=0 23 25     | 0:23:23 25:-23
           daemon without the id      | 0 12,      | 12 23 25       | 0:12:12:-12
+          daemon with the pipe       | 0 12,      | 23:pipe:[77] 23 25 | 0:23:23 25:-23
+          daemon with another pipe   | 0 12,      | 23:pipe:[78] 23 25 | 0:::
           id in a foreign session    | 0 12,      | 27=0 27        | 0::27:27
           id of an ended command     | 0 12,      | 23=7 23        | 0:::
           id of an ended process     | 0 12,      | 23=0 14        | 0:::
@@ -93,21 +96,28 @@ class SelectProcessesTest {
   private static String select(String commands, String input) throws Exception {
     String program = ScriptGuard.script("select-processes.awk");
     Process awk =
-        new ProcessBuilder("awk", "-v", "commands=" + commands, program)
+        new ProcessBuilder("awk", "-v", "commands=" + commands, "-v", "pipes=0 pipe:[77] ", program)
             .redirectErrorStream(true)
             .start();
     try (OutputStream in = awk.getOutputStream()) {
       for (String word : input.split(" ", -1)) {
-        String text =
-            word.contains("=")
-                ? "/proc/" + word.replace("=", "/environ:5e1f-77.") + "\n"
-                : Objects.requireNonNull(STAT_FILES.get(word), word);
-        in.write(text.getBytes(US_ASCII));
+        in.write(textOf(word).getBytes(US_ASCII));
       }
     }
     String output = new String(awk.getInputStream().readAllBytes(), US_ASCII);
     assertEquals(0, awk.waitFor(), output);
     return output;
+  }
+
+  private static String textOf(String word) {
+    if (word.contains("=")) {
+      return "/proc/" + word.replace("=", "/environ:5e1f-77.") + "\n";
+    } else if (word.contains(":")) {
+      return "lr-x------ 1 0 0 64 Jan  5 16:50 /proc/"
+          + word.replaceFirst(":", "/fd/10 -> ")
+          + "\n";
+    }
+    return Objects.requireNonNull(STAT_FILES.get(word), word);
   }
 
   /** The order of commands and of processes depends on the awk. */

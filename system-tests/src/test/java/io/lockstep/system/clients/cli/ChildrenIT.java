@@ -1,6 +1,5 @@
 package io.lockstep.system.clients.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,10 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The children of real programs do not work beside the next holder, unless they are daemons. */
+/**
+ * The children of real programs do not work beside the next holder, except daemons of a lock or a
+ * job.
+ */
 @InGroup(Group.CLIENT_FAULTS)
 @ExtendWith(LockstepExtension.class)
 @ParameterizedClass
@@ -49,10 +52,8 @@ class ChildrenIT {
   private static final String NGINX =
       """
       echo 'pid nginx.pid; error_log stderr; events {}' > nginx.conf
-      exec lockstep elect "$1" -- /usr/sbin/nginx -e stderr -p "$PWD" -c nginx.conf -g "$2"
+      exec lockstep $2 "$1" -- /usr/sbin/nginx -e stderr -p "$PWD" -c nginx.conf -g "$3"
       """;
-
-  private static final String WARNING = "warning: processes have left the command";
 
   private final List<ProcessHandle> toKill = new ArrayList<>();
   @Parameter private Runner runner;
@@ -98,7 +99,7 @@ class ChildrenIT {
 
   /** A backend has a session of its own, and overwrites its environment with its title. */
   @Test
-  void busyBackendKeepsTheLeadershipAfterTheDeathOfPostgres() throws Exception {
+  void busyBackendEndsBeforeTheReleaseAfterTheDeathOfPostgres() throws Exception {
     Tools.require("psql", "postgresql");
     String port = LocalCluster.freePorts(1).getFirst().toString();
     String query =
@@ -113,36 +114,78 @@ class ChildrenIT {
       awaitScan(job);
       server.destroyForcibly();
 
-      job.awaitOutput("keeping the leadership");
-      assertTrue(backend.isAlive());
-      runner.run(endpoint, "elect", name, "--wait=0", "--", "true").failed(75);
-      job.signal("TERM");
       job.assertStatus(137);
       assertFalse(works(backend));
     }
   }
 
-  /** Only a subreaper sees a process that leaves within milliseconds. */
+  /** The server leaves the session and its parent, and overwrites its environment. */
   @Test
-  void nginxAsADaemonLeavesAndTheStaticProgramWarns() throws Exception {
-    Tools.require("nginx", "nginx-light");
-    try (Job job = runner.shell(folder, endpoint, NGINX, name, "daemon on;")) {
+  void nginxAsADaemonKeepsTheLeadership() throws Exception {
+    try (Job job = nginx("elect", "daemon on;")) {
       ProcessHandle server = nginxOf(job);
-      String output = job.ok();
+      job.awaitOutput("keeping the leadership");
+      runner.run(endpoint, "elect", name, "--wait=0", "--", "true").failed(75);
       assertTrue(works(server));
-      assertEquals(runner == Runner.STATIC, output.contains(WARNING), output);
-      assertEquals(runner == Runner.STATIC, output.contains(": " + server.pid() + "."), output);
+      job.signal("TERM");
+      job.assertStatus(143);
+      assertFalse(works(server));
+    }
+  }
+
+  @Test
+  void nginxAsADaemonEndsIfAProcessOfTheWrapperIsKilled() throws Exception {
+    try (Job job = nginx("elect", "daemon on;")) {
+      ProcessHandle server = nginxOf(job);
+      job.awaitOutput("keeping the leadership");
+      Job.Role role = runner == Runner.SHELL ? Job.Role.GUARD : Job.Role.HOLDER;
+      job.process(role).orElseThrow().destroyForcibly();
+      job.assertStatus(76);
+      assertFalse(works(server));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lock", "once --period=p"})
+  void nginxAsADaemonLeavesALockAndAJob(String verb) throws Exception {
+    try (Job job = nginx(verb, "daemon on;")) {
+      ProcessHandle server = nginxOf(job);
+      job.ok();
+      assertTrue(works(server));
+    }
+  }
+
+  /** The helper has its own session, and under elect no id. Only SIGKILL ends it. */
+  @ParameterizedTest
+  @CsvSource({"elect, -i, KILL, 137", "elect, -i, TERM, 143", "lock, '', TERM, 143"})
+  void orphanEndsAfterTheCommandHasDiedOfASignal(
+      String verb, String environment, String signal, int status) throws Exception {
+    String script =
+        """
+        echo 'trap "echo terminated" TERM; echo started; until /bin/cat <&8; do :; done' > helper
+        exec lockstep "$2" "$1" -- bash -c 'exec 8< pipe 9> running; flock 9
+          env $1 setsid /bin/sh helper &
+          until [ -e go ]; do sleep 0.05; done; kill "-$0" $$' "$3" "$4"
+        """;
+    try (Job job =
+        runner
+            .shell(folder, endpoint, script, name, verb, signal, environment)
+            .awaitOutput("started")) {
+      Files.createFile(job.file("go"));
+      job.assertStatus(status);
+      assertTrue(job.output().contains("terminated"), job.output());
+      assertFalse(job.hasProcesses());
+      runner.run(endpoint, verb, name, "--wait=0", "--", "true").ok();
     }
   }
 
   @Test
   void nginxInTheForegroundKeepsTheLeadership() throws Exception {
-    Tools.require("nginx", "nginx-light");
-    try (Job job = runner.shell(folder, endpoint, NGINX, name, "daemon off;")) {
+    try (Job job = nginx("elect", "daemon off;")) {
       ProcessHandle server = nginxOf(job);
       runner.run(endpoint, "elect", name, "--wait=0", "--", "true").failed(75);
       job.signal("TERM");
-      assertFalse(job.ok().contains(WARNING), job.output());
+      job.ok();
       assertFalse(works(server));
     }
   }
@@ -255,6 +298,11 @@ class ChildrenIT {
 
   private static String faultsOfChildren(Path stat) throws IOException {
     return Files.readString(stat).split(" ", -1)[10];
+  }
+
+  private Job nginx(String verb, String directive) throws Exception {
+    Tools.require("nginx", "nginx-light");
+    return runner.shell(folder, endpoint, NGINX, name, verb, directive);
   }
 
   private ProcessHandle nginxOf(Job job) throws IOException {

@@ -82,6 +82,30 @@ class ShardWorkerIT {
     }
   }
 
+  /** The daemon has neither the session nor the environment nor a parent. */
+  @InGroup(Group.CLIENT_FAULTS)
+  @Test
+  void daemonStaysWithItsShard() throws Exception {
+    String daemon = "env -i setsid --fork /bin/cat <&8; echo started $LOCKSTEP_SHARD";
+    try (Job first = awaitStarts(worker(daemon, "--ttl=1h"), 2)) {
+      first.awaitOutput("waiting until its processes end");
+      try (Job second = worker(PLAIN, "--ttl=1h")) {
+        awaitStarts(second, 1);
+        assertEquals(2, starts(first));
+      }
+    }
+  }
+
+  @InGroup(Group.CLIENT_FAULTS)
+  @Test
+  void commandThatHasDiedOfASignalStartsAgainAfterItsOrphansHaveEnded() throws Exception {
+    String dies = "[ -e died$LOCKSTEP_SHARD ] || { touch died$LOCKSTEP_SHARD; kill -TERM $$; }; ";
+    try (Job worker = worker(CHILDREN + dies + PLAIN, "--ttl=1h")) {
+      awaitStarts(worker, 2);
+      assertTrue(worker.output().contains("exited with status 143"), worker.output());
+    }
+  }
+
   /** A ttl of one hour shows that the worker leaves, and its lease does not expire. */
   @InGroup(Group.CLIENT_FAULTS)
   @ParameterizedTest

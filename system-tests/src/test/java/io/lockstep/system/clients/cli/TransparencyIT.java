@@ -90,7 +90,11 @@ class TransparencyIT {
     assertTrue(expected.contains("input substituted\n"), expected);
     assertTrue(expected.contains("descriptor 3 three\n"), expected);
 
-    assertEquals(expected, probeWithSignals("lockstep " + kind + " same/probe --"));
+    String found = probeWithSignals("lockstep " + kind + " same/probe --");
+    if (kind.equals("elect") && runner == Runner.SHELL) { // Its guard finds daemons by this pipe.
+      found = found.replaceFirst("descriptor [12]\\d pipe:\\[]\n", "");
+    }
+    assertEquals(expected, found);
   }
 
   private String probeWithSignals(String wrapper) throws Exception {
