@@ -70,7 +70,7 @@ func (g *Grant) guard() string {
 // Period returns the name of the period under [Client.Once], and is empty otherwise.
 // Under [Client.OnceOn], it is the due time in UTC.
 func (g *Grant) Period() string {
-	if period, ok := g.of.fields["period"].(string); ok {
+	if period, ok := g.of.fields["period"].(string); ok && g.period == "" {
 		return period
 	}
 	return g.period

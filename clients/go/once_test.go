@@ -32,6 +32,16 @@ func TestWaitingReplicaTakesOverOnlyAfterAFailure(t *testing.T) {
 	wantEqual(t, job.Runs, []run{{"me, ü", "success", 0}, {"me, ü", "failure", 1}})
 }
 
+func TestLaterPeriodIsBusyWhileAnEarlierRunGoesOn(t *testing.T) {
+	c, ctx, name := onNode(t)
+	wantEqual(t, must(c.Once(ctx, name, time.Second, func(context.Context, *Grant) error {
+		// Another length gives another period at once.
+		wantEqual(t, must(c.Once(ctx, name, 1001*time.Millisecond, noWork)), false)
+		wantEqual(t, must(c.OnceFor(ctx, name, "p", noWork, Job(time.Second))), true)
+		return nil
+	})), true)
+}
+
 type logLines chan string
 
 func (l logLines) Write(line []byte) (int, error) {

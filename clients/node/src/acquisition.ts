@@ -58,6 +58,7 @@ export class Acquisition {
           ? undefined
           : duration(checkRange("maxHoldMs", maxHoldMs, 1, HOLD_MAX_MS)),
       "lockstep-owner": target.isClaim ? escapeName(owner) : undefined,
+      "lockstep-period-length": target.periodLength,
       "lockstep-waiting": waitMs === 0 ? undefined : "true",
     };
     this.#end = transport.now() + checkRange("waitMs", options.waitMs ?? Infinity, 0, Infinity);

@@ -21,12 +21,13 @@ export async function runOnce(
     throw new TypeError("cron chooses the period. Give neither everyMs nor period with it.");
   const own = schedule ? undefined : choosePeriod(options);
   const job = everyMs ? duration(everyMs) : undefined;
-  const target = new Target("once", name, schedule ?? { period: own }, job);
+  const length = options.period === undefined ? job : undefined;
+  const target = new Target("once", name, schedule ?? { period: own }, job, length);
   let skipped = waitMs ? ["period-done"] : ["period-done", "period-running"];
   try {
     await hold(transport, target, { ...options, waitMs }, (grant) => {
       skipped = []; // From here on, such an error is the work's own.
-      const period = own ?? detailsOf(grant).period;
+      const period = detailsOf(grant).period || (own ?? "");
       return work(Object.assign(grant, { period }));
     });
     return true;

@@ -22,6 +22,8 @@ export class Target {
     readonly fields: Record<string, unknown>,
     /** The value of Lockstep-Job. */
     readonly job?: string,
+    /** The value of Lockstep-Period-Length, if this host's clock has selected the period. */
+    readonly periodLength?: string,
   ) {
     if (!name) throw new TypeError("The name is empty. Give 1 to 1,024 bytes.");
     this.isClaim = kind === "once";

@@ -27,6 +27,17 @@ test("a waiting replica takes over only after a failure", onNode, async (t) => {
   );
 });
 
+test("a later period is busy while an earlier run goes on", onNode, async (t) => {
+  const [client, name] = connect(t);
+  const hasRun = await client.once(name, { everyMs: 1000 }, async ({ period }) => {
+    assert.match(period, /:\d\dZ$/);
+    // Another length gives another period at once.
+    assert.equal(await client.once(name, { everyMs: 1001 }, noWork), false);
+    assert.equal(await client.once(name, { everyMs: 1000, period: "p" }, noWork), true);
+  });
+  assert.equal(hasRun, true);
+});
+
 test("maxHoldMs stops the work, is logged, and leaves the period open", onNode, async (t) => {
   const log: string[] = [];
   const [client, name] = connect(t, { onWarning: (line) => log.push(line) });

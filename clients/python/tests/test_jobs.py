@@ -2,9 +2,13 @@
 
 import asyncio
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
+from unittest import mock
 
 import lockstep.aio
+from lockstep._once import period_at
 from support import BOUND, NodeTestCase, node_url, send
 
 
@@ -29,6 +33,22 @@ class JobsTest(NodeTestCase):
             claim.complete()
             sys.exit(0)
         self.assertEqual([("stopped", "exit"), ("success", None)], self.results())
+
+    def test_later_period_is_busy_while_an_earlier_run_goes_on(self):
+        with self.ls.once(self.name, every=1):
+            with self.assert_code("period-running"):
+                self.ls.once(self.name, every=1.001)  # Another length gives another period.
+            self.ls.once(self.name, every=1, period="p").complete()
+
+    def test_host_whose_clock_is_ahead_gets_the_present_period(self):
+        year = 366 * 86_400
+        ahead = SimpleNamespace(time=lambda: time.time() + year)
+        with mock.patch("lockstep._client.time", ahead):
+            claim = self.ls.once(self.name, every=year)
+        claim.complete()
+        self.assertEqual(period_at(time.time(), year), claim.period)
+        with self.assert_code("period-done"):
+            self.ls.once(self.name, every=year)
 
     def test_waiting_replica_takes_over_only_after_a_failure(self):
         async def replica(wait):

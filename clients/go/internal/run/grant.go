@@ -47,6 +47,8 @@ func (c *call) underGrant(ctx context.Context, client *lockstep.Client, work loc
 		return client.WithPermit(ctx, c.name, c.limit, work, chosen...)
 	case c.has("--cron"):
 		_, err = client.OnceOn(ctx, c.name, schedule, work, chosen...)
+	case !c.has("--period") && c.every <= everyMax:
+		_, err = client.Once(ctx, c.name, c.every, work, chosen...)
 	default:
 		_, err = client.OnceFor(ctx, c.name, c.period(), work, chosen...)
 	}

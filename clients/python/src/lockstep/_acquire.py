@@ -273,10 +273,9 @@ class Acquisition(Generic[G]):
 
     def _hold(self, granted: Response, expiry: Expiry, own_lease: OwnLease | None) -> Acquired:
         target, token, lease_id = self._target, granted.body["token"], granted.body["lease"]
-        due, period = None, self._fields.get("period", "")
+        due, period = None, granted.body.get("period", self._fields.get("period", ""))
         if "cron" in self._fields:
             due = read_due(granted.body["due"])
-            period = granted.body["period"] if target.kind == "once" else ""
         is_shared = self._fields.get("mode") == "shared"
         shares_token = target.kind == "semaphore" or (is_shared and own_lease is not None)
         cleanup, renewal = self._cleanups[-1], target.renewal(lease_id)

@@ -235,6 +235,8 @@ class Client:
     ) -> Claim:
         """Claims the work of a period. Raises BusyError if that work runs or is done.
 
+        Without `period` or an earlier `due`, it is also busy while an earlier run goes on.
+
         Args:
             every: the length of the periods, of which the first began on 1970-01-01 at 00:00 UTC.
             period: your own name for the period. `every` then only states the interval in which
@@ -253,7 +255,8 @@ class Client:
         elif every is not None or period is not None:
             raise ValueError("cron chooses the period. Give neither every nor period with it.")
         job = every if every and millis("every", every) <= EVERY_MILLIS_MAX else False
-        intent = Intent(max_hold, job=job, owner=self._api.settings.owner_name())
+        owner = self._api.settings.owner_name()
+        intent = Intent(max_hold, job=job, owner=owner, clock_selects_period=period is None)
         target = Target("once", (name,))
         acquisition = Acquisition(self._leases, Claim, target, fields, ttl, wait, intent=intent)
         return self._leases.acquire(acquisition.take)

@@ -23,6 +23,7 @@ class Intent:
     fail_on_deadlock: bool = False
     job: bool | Duration = False
     owner: str = ""
+    clock_selects_period: bool = False
 
     def __post_init__(self) -> None:
         if self.max_hold is not None and not 0 < self.hold_millis() <= _HOLD_MILLIS_MAX:
@@ -41,6 +42,8 @@ class Intent:
             headers["Lockstep-On-Deadlock"] = "fail"
         if self.job:
             headers["Lockstep-Job"] = "true" if self.job is True else f"{millis('job', self.job)}ms"
+            if self.clock_selects_period:
+                headers["Lockstep-Period-Length"] = headers["Lockstep-Job"]
         if self.owner:
             headers["Lockstep-Owner"] = escape(self.owner)
         if waits:

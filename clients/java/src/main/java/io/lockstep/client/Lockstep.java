@@ -51,15 +51,16 @@ public interface Lockstep extends AutoCloseable {
 
   /**
    * Describes work that is due once in each period of this length, at least 1 s. Periods count from
-   * 1970-01-01 at 00:00 UTC, so those of 24 h begin at midnight UTC. The wall clock of this machine
-   * selects the period at each claim.
+   * 1970-01-01 at 00:00 UTC, so those of 24 h begin at midnight UTC. Each claim is for the present
+   * period, and the cluster corrects a wrong clock of this machine. The work is busy while the run
+   * of an earlier period goes on.
    */
   @CheckReturnValue
   Once once(String name, Duration every);
 
   /**
    * Describes work that is due at the times of a schedule. At each claim, the cluster selects the
-   * latest due time as the period.
+   * latest due time as the period. The work is busy while the run of an earlier one goes on.
    */
   @CheckReturnValue
   Once once(String name, Schedule schedule);

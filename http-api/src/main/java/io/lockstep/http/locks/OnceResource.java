@@ -1,6 +1,7 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.http.request.Consistency;
+import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
@@ -14,6 +15,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.JobName;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/once/{name}}: claims and finishes work that is done once in each period. */
 public final class OnceResource {
+  private static final String PERIOD_LENGTH = "Lockstep-Period-Length";
+  private static final long LENGTH_MILLIS_MAX = 366 * 86_400_000L;
+
   private final Coordinator coordinator;
   private final Mutations mutations;
   private final Reads reads;
@@ -99,14 +104,23 @@ public final class OnceResource {
           Bytes period = period(json, schedule != null);
           long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
           long maxHold = IntentHeaders.read(exchange).maxHoldMillis();
+          long length = schedule == null ? periodLength(exchange) : 0;
           json.finish();
           mutations.submit(
               exchange,
-              new Command.ClaimOnce(name, period, ttl, coordinator.nonce(), maxHold),
+              new Command.ClaimOnce(name, period, ttl, coordinator.nonce(), maxHold, length),
               json,
               schedule == null ? null : schedule.due(),
               (x, applied, result) -> claimed(x, applied, result, schedule));
         });
+  }
+
+  /** Below level 10 the header has no effect, as on a member of the previous release. */
+  private long periodLength(Exchange exchange) {
+    String text = exchange.single(PERIOD_LENGTH);
+    long millis =
+        text == null ? 0 : Durations.millis(PERIOD_LENGTH, text, 1_000, LENGTH_MILLIS_MAX);
+    return coordinator.view().level() < Level.TENTH ? 0 : millis;
   }
 
   /** The leader sets the period of a claim with a schedule. */
@@ -156,8 +170,10 @@ public final class OnceResource {
             .begin()
             .field("token", claimed.token())
             .field("lease", claimed.lease().toString());
-    if (schedule != null) {
+    if (claimed.dueMillis() > 0) {
       json.key("period", DueTimes.periodOf(claimed.dueMillis()));
+    }
+    if (schedule != null) {
       json.field("due", schedule.times().text(claimed.dueMillis()));
     }
     LeaseFields.write(exchange, json, claimed.ttlMillis(), claimed.expiresInMillis());

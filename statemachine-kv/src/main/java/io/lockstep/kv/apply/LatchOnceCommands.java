@@ -20,6 +20,7 @@ import io.lockstep.kv.command.Failure.SizeDiffers;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Done;
@@ -27,6 +28,8 @@ import io.lockstep.kv.command.Result.LatchState;
 import io.lockstep.kv.command.Result.PeriodClaimed;
 import io.lockstep.kv.command.Result.PeriodFinished;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.job.Job;
+import io.lockstep.kv.job.RunStart;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lock.HoldLimit;
@@ -85,6 +88,16 @@ final class LatchOnceCommands {
   }
 
   private static Result claim(Draft draft, ClaimOnce claim) {
+    DueTime due = draft.run.due();
+    if (due != null) {
+      return claim(draft, claim, due.millis());
+    }
+    long start = PeriodClock.correction(draft, claim);
+    return claim(draft, start == 0 ? claim : claim.withPeriod(PeriodClock.nameOf(start)), start);
+  }
+
+  /** {@code dueMillis} is the time of the period if the cluster has chosen it, and otherwise 0. */
+  private static Result claim(Draft draft, ClaimOnce claim, long dueMillis) {
     if (KeyCommands.nameLengthInvalid(claim.name())) {
       return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
     }
@@ -98,27 +111,58 @@ final class LatchOnceCommands {
     Long done = once.done().get(period);
     if (done != null) {
       JobRuns.claimSkipped(draft, claim);
-      return new PeriodDone(done, dueMillis(draft));
+      return new PeriodDone(done, dueMillis);
     }
     Claimed running = once.running().get(period);
     if (running != null) {
-      long expiresIn = draft.leases.require(running.lease()).expiresInMillis(draft.now);
-      JobRuns.claimRefused(draft, claim.name(), running.lease());
-      return new PeriodRunning(running.token(), expiresIn, dueMillis(draft));
+      return busy(draft, claim, running, dueMillis);
+    }
+    Bytes exclusive = once.exclusive();
+    if (exclusive != null && isExclusive(draft, claim)) {
+      // Without a due time, a client that waits goes on to ask for the present one.
+      return busy(draft, claim, once.running().require(exclusive), 0);
     }
     refusal =
         draft.growthRefusal(
             OncePeriods.PERIOD_WEIGHT_BYTES + claim.name().length() + Lease.WEIGHT_BYTES);
-    return refusal == null ? grant(draft, claim) : refusal;
+    return refusal == null ? grant(draft, claim, dueMillis) : refusal;
   }
 
-  private static Result grant(Draft draft, ClaimOnce claim) {
+  private static Result busy(Draft draft, ClaimOnce claim, Claimed running, long dueMillis) {
+    long expiresIn = draft.leases.require(running.lease()).expiresInMillis(draft.now);
+    JobRuns.claimRefused(draft, claim.name(), running.lease());
+    return new PeriodRunning(running.token(), expiresIn, dueMillis);
+  }
+
+  /** Runs whose period comes from a clock take turns. Those of a named period do not. */
+  private static boolean isExclusive(Draft draft, ClaimOnce claim) {
+    DueTime due = draft.run.due();
+    if (due == null) {
+      return claim.lengthMillis() > 0;
+    }
+    return draft.level >= Level.TENTH && (!due.isCatchUp() || takesOver(draft, claim));
+  }
+
+  /** A client that waits for a regular run names its due time, which the wait may outlast. */
+  private static boolean takesOver(Draft draft, ClaimOnce claim) {
+    Job job = draft.jobs.get(new JobName(claim.name(), false));
+    return draft.run.waits()
+        && job != null
+        && job.runs().stream()
+            .anyMatch(
+                run ->
+                    run.period().equals(claim.period())
+                        && run.start().cause() == RunStart.Cause.REGULAR);
+  }
+
+  private static Result grant(Draft draft, ClaimOnce claim, long dueMillis) {
     LeaseId id = new LeaseId(draft.index, claim.nonce());
     Lease lease = draft.newLease(id, claim.ttlMillis(), LeaseKind.PLAIN, List.of());
     draft.leases = draft.leases.with(lease);
     long token = draft.nextRevision();
+    Claimed claimed = new Claimed(token, id, isExclusive(draft, claim));
     draft.latchesAndPeriods =
-        draft.latchesAndPeriods.claimed(claim.name(), claim.period(), new Claimed(token, id));
+        draft.latchesAndPeriods.claimed(claim.name(), claim.period(), claimed);
     if (claim.maxHoldMillis() > 0) {
       HoldLimit limit =
           new HoldLimit(
@@ -133,12 +177,7 @@ final class LatchOnceCommands {
     JobRuns.claimed(draft, claim, id, token);
     draft.onceChanged(OnceChange.CLAIMED, claim.name(), claim.period(), token);
     return new PeriodClaimed(
-        token, id, lease.ttlMillis(), lease.expiresInMillis(draft.now), dueMillis(draft));
-  }
-
-  private static long dueMillis(Draft draft) {
-    DueTime due = draft.run.due();
-    return due == null ? 0 : due.millis();
+        token, id, lease.ttlMillis(), lease.expiresInMillis(draft.now), dueMillis);
   }
 
   private static Result reopen(Draft draft, Command.ReopenPeriod reopen) {

@@ -460,14 +460,26 @@ public sealed interface Command {
   /**
    * Claims the work of one period. The id of the lease is {@code LeaseId(log index, nonce)}.
    *
-   * @param period a name that the client chooses; it does not depend on a clock
+   * @param period a name that the client chooses
    * @param nonce a random number from the proposing node
+   * @param lengthMillis the length of the periods, if the client's clock has selected this one;
+   *     otherwise 0
    */
-  record ClaimOnce(Bytes name, Bytes period, long ttlMillis, long nonce, long maxHoldMillis)
+  record ClaimOnce(
+      Bytes name, Bytes period, long ttlMillis, long nonce, long maxHoldMillis, long lengthMillis)
       implements OfLatchesAndPeriods {
+    /** A claim of a period that does not depend on the client's clock. */
+    public ClaimOnce(Bytes name, Bytes period, long ttlMillis, long nonce, long maxHoldMillis) {
+      this(name, period, ttlMillis, nonce, maxHoldMillis, 0);
+    }
+
     /** A claim that is never overdue. */
     public ClaimOnce(Bytes name, Bytes period, long ttlMillis, long nonce) {
       this(name, period, ttlMillis, nonce, 0);
+    }
+
+    public ClaimOnce withPeriod(Bytes other) {
+      return new ClaimOnce(name, other, ttlMillis, nonce, maxHoldMillis, lengthMillis);
     }
   }
 

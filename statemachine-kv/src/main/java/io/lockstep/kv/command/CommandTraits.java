@@ -18,6 +18,7 @@ import static io.lockstep.kv.command.Level.NINTH;
 import static io.lockstep.kv.command.Level.SECOND;
 import static io.lockstep.kv.command.Level.SEVENTH;
 import static io.lockstep.kv.command.Level.SIXTH;
+import static io.lockstep.kv.command.Level.TENTH;
 import static io.lockstep.kv.command.Level.THIRD;
 import static io.lockstep.kv.command.RequestPriority.ACQUIRE;
 import static io.lockstep.kv.command.RequestPriority.IDS;
@@ -236,7 +237,8 @@ public record CommandTraits(
           row(3, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.ClaimOnce c ->
           row(9, FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
-              .from(SIXTH, c.maxHoldMillis() > 0);
+              .from(SIXTH, c.maxHoldMillis() > 0)
+              .from(TENTH, c.lengthMillis() > 0);
       case Command.FinishOnce _ ->
           row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.ReopenPeriod _ ->

@@ -20,6 +20,7 @@ final class LatchOnceCodec {
   static final int FORGET_JOB = 87;
   static final int PAUSE_JOB = 88;
   static final int FAIL_START = 91;
+  private static final int CLAIM_BY_CLOCK = 82;
 
   private LatchOnceCodec() {}
 
@@ -52,8 +53,9 @@ final class LatchOnceCodec {
       case 81 -> new RemoveLatch(in.bytes());
       case 83 -> new FinishOnce(in.bytes(), FieldCodec.number(in, IdCommandCodec.TOKEN_MAX));
       case 84 -> new RemoveOnce(in.bytes());
-      case 85 -> readClaim(in, 0);
-      case 86 -> readClaim(in, readMaxHold(in));
+      case 85 -> readClaim(in, 0, 0);
+      case 86 -> readClaim(in, readDuration(in), 0);
+      case CLAIM_BY_CLOCK -> readClaim(in, FieldCodec.millis(in), readDuration(in));
       case 89 ->
           new Command.ReopenPeriod(in.bytes(), FieldCodec.bytes(in, Limits.PERIOD_BYTES_MAX));
       default -> throw new Malformed("unknown command " + tag);
@@ -71,7 +73,9 @@ final class LatchOnceCodec {
   }
 
   private static void writeClaim(ByteWriter out, ClaimOnce claim) {
-    if (claim.maxHoldMillis() == 0) {
+    if (claim.lengthMillis() > 0) {
+      out.u8(CLAIM_BY_CLOCK).varint(claim.maxHoldMillis()).varint(claim.lengthMillis());
+    } else if (claim.maxHoldMillis() == 0) {
       out.u8(85);
     } else {
       out.u8(86).varint(claim.maxHoldMillis());
@@ -79,21 +83,22 @@ final class LatchOnceCodec {
     out.bytes(claim.name()).bytes(claim.period()).varint(claim.ttlMillis()).i64(claim.nonce());
   }
 
-  private static long readMaxHold(ByteReader in) {
+  private static long readDuration(ByteReader in) {
     long millis = FieldCodec.millis(in);
     if (millis == 0) {
-      throw new Malformed("the longest hold of a claim is 0");
+      throw new Malformed("the longest hold or the length of the period of a claim is 0");
     }
     return millis;
   }
 
-  private static ClaimOnce readClaim(ByteReader in, long maxHoldMillis) {
+  private static ClaimOnce readClaim(ByteReader in, long maxHoldMillis, long lengthMillis) {
     return new ClaimOnce(
         in.bytes(),
         FieldCodec.bytes(in, Limits.PERIOD_BYTES_MAX),
         FieldCodec.millis(in),
         in.i64(),
-        maxHoldMillis);
+        maxHoldMillis,
+        lengthMillis);
   }
 
   private static ArriveLatch readArrive(ByteReader in) {

@@ -49,8 +49,7 @@ public final class LatchOnceTableCodec {
     for (var next = claims.next(); next != null; next = claims.next()) {
       ByteWriter item = out.begin().bytes(next.key()).varint(next.value().token());
       FieldCodec.write(item, next.value().lease());
-      // The format has a flag here that is always set.
-      item.bool(true);
+      item.bool(!next.value().isExclusive());
       out.end();
     }
     var done = once.doneTokens().cursor();
@@ -133,10 +132,10 @@ public final class LatchOnceTableCodec {
   }
 
   private static Claimed readClaim(ByteReader in, OncePeriods once, LatchOnceTable table) {
-    Claimed claim = new Claimed(Fields.number(in), FieldCodec.leaseId(in));
+    Claimed claim = new Claimed(Fields.number(in), FieldCodec.leaseId(in), !in.bool());
     LeaseId lease = claim.lease();
-    if (!in.bool()) {
-      throw new Malformed("the flag of a claim is not set");
+    if (claim.isExclusive() && once.exclusive() != null) {
+      throw new Malformed("two claims of one name are exclusive");
     }
     if (once.periodOfClaim(claim.token()) != null || table.workOf(lease) != null) {
       throw new Malformed("two claims have the same token or lease");

@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param runningTokens the claimed periods, by the token of the claim
  * @param done for each finished period, the token of the claim whose holder finished it
  * @param doneTokens the inverse of {@code done}: the finished periods, by token
+ * @param exclusive the period of the exclusive claim; null if there is none
  */
 public record OncePeriods(
     OrderedMap<Bytes, Claimed> running,
     OrderedMap<Long, Bytes> runningTokens,
     OrderedMap<Bytes, Long> done,
-    OrderedMap<Long, Bytes> doneTokens) {
+    OrderedMap<Long, Bytes> doneTokens,
+    @Nullable Bytes exclusive) {
   /**
    * The maximum number of finished periods to store. Above this number, the period with the oldest
    * claim is removed.
@@ -30,10 +32,14 @@ public record OncePeriods(
   /** How many bytes a period counts against the quota, excluding the name of the work. */
   public static final long PERIOD_WEIGHT_BYTES = 512;
 
-  /** A claim on a period. The claim ends when its lease ends. */
-  public record Claimed(long token, LeaseId lease) {
+  /**
+   * A claim on a period. The claim ends when its lease ends.
+   *
+   * @param isExclusive whether it keeps out the exclusive claims of other periods; from level 10 on
+   */
+  public record Claimed(long token, LeaseId lease, boolean isExclusive) {
     private long digest(Bytes period) {
-      return new Digest(token).add(period).addNullable(lease).add(true).value();
+      return new Digest(token).add(period).addNullable(lease).add(!isExclusive).value();
     }
   }
 
@@ -43,7 +49,8 @@ public record OncePeriods(
           OrderedMap.natural((period, claim) -> claim.digest(period)),
           OrderedMap.natural((token, period) -> 0),
           OrderedMap.natural((period, token) -> new Digest(token).add(period).value()),
-          OrderedMap.natural((token, period) -> 0));
+          OrderedMap.natural((token, period) -> 0),
+          null);
 
   /** The period of the current claim with this token; null if there is none. */
   public @Nullable Bytes periodOfClaim(long token) {
@@ -58,14 +65,22 @@ public record OncePeriods(
   /** Adds a claim. */
   public OncePeriods claimed(Bytes period, Claimed claim) {
     return new OncePeriods(
-        running.put(period, claim), runningTokens.put(claim.token(), period), done, doneTokens);
+        running.put(period, claim),
+        runningTokens.put(claim.token(), period),
+        done,
+        doneTokens,
+        claim.isExclusive() ? period : exclusive);
   }
 
   /** Removes a claim, so that its period can be claimed again. */
   public OncePeriods freed(Bytes period) {
     Claimed claim = running.require(period);
     return new OncePeriods(
-        running.remove(period), runningTokens.remove(claim.token()), done, doneTokens);
+        running.remove(period),
+        runningTokens.remove(claim.token()),
+        done,
+        doneTokens,
+        claim.isExclusive() ? null : exclusive);
   }
 
   /**
@@ -81,13 +96,17 @@ public record OncePeriods(
       periods = periods.remove(tokens.require(first));
       tokens = tokens.remove(first);
     }
-    return new OncePeriods(running, runningTokens, periods, tokens);
+    return new OncePeriods(running, runningTokens, periods, tokens, exclusive);
   }
 
   /** Removes a finished period. */
   public OncePeriods reopened(Bytes period) {
     return new OncePeriods(
-        running, runningTokens, done.remove(period), doneTokens.remove(done.require(period)));
+        running,
+        runningTokens,
+        done.remove(period),
+        doneTokens.remove(done.require(period)),
+        exclusive);
   }
 
   /** The number of claimed and finished periods. */

@@ -61,6 +61,7 @@ public final class CommandExamples {
     Intent intent = new Intent(List.of(new Intent.HeldGrant(new LeaseId(7, 2), 5)), true, 1_000);
     commands.add(Intents.request("l", "o").confirmable(true).with(intent));
     commands.add(new Command.ClaimOnce(Bytes.utf8("job"), Bytes.utf8("p"), 5_000, 1, 60_000));
+    commands.add(new Command.ClaimOnce(Bytes.utf8("job"), Bytes.utf8("p"), 5_000, 1, 0, 60_000));
     TreeGenerator tree = new TreeGenerator(new SplittableRandom(1));
     for (int i = 0; i < 1_000; i++) {
       commands.add(tree.next());

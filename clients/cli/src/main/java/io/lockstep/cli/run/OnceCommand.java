@@ -21,6 +21,8 @@ import picocli.CommandLine.Option;
     description = {
       "Run a command on one host, until it has succeeded once in a period.",
       "With --cron, the period is the latest due time on the leader's clock.",
+      "The job is busy while the run of an earlier period goes on. Runs with --period or an"
+          + " earlier --due go on beside others.",
       "Only the exit status 0 completes the period, and not after a signal to lockstep. In a"
           + " completed period the command does not run, and the exit status is 0.",
       RunCommand.STOPPING,
@@ -38,7 +40,7 @@ public final class OnceCommand extends RunCommand<Claim> {
       names = "--every",
       paramLabel = "DURATION",
       description =
-          "The length of a period. Periods count from 1970 on the clock of this host, so those"
+          "The length of a period. Periods count from 1970 on the leader's clock, so those"
               + " of 24h begin at midnight UTC. With --period, it only states how often the job"
               + " is due.")
   @Nullable Duration every;
@@ -58,7 +60,7 @@ public final class OnceCommand extends RunCommand<Claim> {
 
   @Override
   String remedyIfBusy() {
-    return "another host runs it; try again later to take over if it fails";
+    return "another run goes on; try again later to take over if it fails";
   }
 
   @Override

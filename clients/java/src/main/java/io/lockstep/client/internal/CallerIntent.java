@@ -63,6 +63,11 @@ record CallerIntent(
     return with(JOB, every == null ? "true" : Request.duration(every));
   }
 
+  /** Tells the cluster that this host's clock has selected the period. */
+  CallerIntent withPeriodLength(Duration length) {
+    return asJob(length).with("Lockstep-Period-Length", Request.duration(length));
+  }
+
   CallerIntent asUnscheduledJob() {
     return asJob(null).with("Lockstep-Schedule", "none");
   }

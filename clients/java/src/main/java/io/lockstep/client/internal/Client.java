@@ -88,7 +88,9 @@ public final class Client implements Lockstep {
         claim(name)
             .withIntent(
                 intent ->
-                    every.compareTo(CallerIntent.EVERY_MAX) > 0 ? intent : intent.asJob(every));
+                    every.compareTo(CallerIntent.EVERY_MAX) > 0
+                        ? intent
+                        : intent.withPeriodLength(every));
     return new OnceRequest(
         grants, request, () -> OnceRequest.periodAt(Instant.now(), every), false);
   }

@@ -74,7 +74,7 @@ record OnceRequest(
   private HeldClaim hold(GrantRequest claim, Acquired acquired) {
     String period =
         claim.fields().get("period") instanceof String own
-            ? own
+            ? acquired.response().text("period", own)
             : acquired.response().text("period");
     return new HeldClaim(grants.leases, acquired, period);
   }

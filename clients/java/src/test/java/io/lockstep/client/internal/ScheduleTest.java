@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -103,6 +104,17 @@ class ScheduleTest {
     assertEquals("monday", claim.period());
     assertEquals(Optional.empty(), claim.due());
     assertEquals("86400000ms", node.seen.getFirst().headers().getFirst("Lockstep-Job"));
+    assertFalse(node.seen.getFirst().headers().containsKey("Lockstep-Period-Length"));
+  }
+
+  @Test
+  void claimOfAnIntervalStatesItsLengthAndTakesThePeriodOfTheCluster() {
+    node.script = _ -> GRANTED;
+
+    Claim claim = client.once("a", Duration.ofDays(1)).ttl(WAIT).claim();
+
+    assertEquals(PERIOD, claim.period());
+    assertEquals("86400000ms", node.seen.getFirst().headers().getFirst("Lockstep-Period-Length"));
   }
 
   /** Refuses the first attempt, and grants the lock at the poll of the ticket. */

@@ -10,6 +10,8 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.client.Schedule;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -183,6 +185,28 @@ class SchedulesIT {
                 "exec lockstep once a --period p --timeout 1h -- ./missing")) {
       job.assertStatus(127);
       assertTrue(job.output().endsWith(NOT_FOUND), job.output());
+    }
+  }
+
+  /** The periods last one second, so the test soon reaches the next one. */
+  @InGroup(Group.CLIENT_FAULTS)
+  @ParameterizedTest
+  @CsvSource({
+    "SHELL, STATIC, --every=1s",
+    "STATIC, SHELL, --every=1s",
+    "SHELL, STATIC, --cron=* * * * * *;--zone=UTC"
+  })
+  void laterStartFindsTheJobBusyButANamedPeriodRuns(Runner first, Runner later, String options)
+      throws Exception {
+    String name = "cron/" + folder.getFileName();
+    String once = "once;" + name + ";" + options;
+    try (Job job = first.job(folder, endpoint, "echo started; cat <&8", once.split(";"))) {
+      job.awaitOutput("started");
+      Instant next = Instant.now().plusSeconds(2);
+      Job.until("the next period", () -> Instant.now().isAfter(next));
+
+      later.run(endpoint, (once + ";--;true").split(";")).failed(75);
+      later.run(endpoint, "once", name, "--period=p", "--every=1s", "--", "true").ok();
     }
   }
 }
