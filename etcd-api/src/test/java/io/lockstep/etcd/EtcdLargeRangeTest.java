@@ -179,7 +179,7 @@ class EtcdLargeRangeTest {
           String.join(
               "\r\n",
               "POST /v3/maintenance/hash HTTP/1.1",
-              "Host: a",
+              "Host: localhost",
               "Content-Length: 2",
               "Expect: 100-continue",
               "Request-Timeout: 100ms",

@@ -9,6 +9,7 @@ import static io.lockstep.http.resource.PathRules.Option.PUBLIC;
 import static io.lockstep.http.resource.PathRules.Option.SEPARATE_VERBS;
 import static io.lockstep.http.shards.ShardsResource.withBody;
 
+import io.lockstep.http.auth.NetworkExposure;
 import io.lockstep.http.cluster.BackupResource;
 import io.lockstep.http.cluster.BackupSchedulesResource;
 import io.lockstep.http.cluster.Backups;
@@ -23,7 +24,6 @@ import io.lockstep.http.cluster.LeadershipTransferResource;
 import io.lockstep.http.cluster.LimitsResource;
 import io.lockstep.http.cluster.MembersResource;
 import io.lockstep.http.cluster.MetricsResource;
-import io.lockstep.http.cluster.NetworkExposure;
 import io.lockstep.http.cluster.RevisionResource;
 import io.lockstep.http.cluster.UpgradeResource;
 import io.lockstep.http.keys.ChangesResource;

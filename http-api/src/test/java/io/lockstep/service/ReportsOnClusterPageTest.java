@@ -28,7 +28,8 @@ class ReportsOnClusterPageTest {
   void clusterPageShowsCurrentStalenessAndIssuersAndWarnings() throws IOException {
     HttpOptions options = HttpOptions.listen("127.0.0.1", 0);
     try (HttpTestNode n1 =
-        new HttpTestNode(SELF, List.of(SELF, OTHER, THIRD), new TestNetwork(), options).start()) {
+        new HttpTestNode(SELF, List.of(SELF, OTHER, THIRD), new TestNetwork(), options)
+            .startCutOff()) {
       MemberReports reports = n1.coordinator.reports();
       reports.arrived(OTHER, report(44, CERTIFICATE, COMMIT));
       reports.arrived(

@@ -1,5 +1,6 @@
 package io.lockstep.http.cluster;
 
+import io.lockstep.http.auth.NetworkExposure;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;

@@ -1,7 +1,7 @@
 package io.lockstep.http.users;
 
+import io.lockstep.http.auth.NetworkExposure;
 import io.lockstep.http.auth.RefusedRequests;
-import io.lockstep.http.cluster.NetworkExposure;
 import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonBody;

@@ -67,13 +67,18 @@ class HostileHttpTest {
   static List<String> malformed() {
     return List.of(
         request(
-            "PUT /v1/kv/h HTTP/1.1", "Host: a", "Content-Length: 1", "Content-Length: 2", "", "ab"),
-        request("PUT /v1/kv/h HTTP/1.1", "Host: a", "Content-Length: 1, 2", "", "ab"),
-        request("PUT /v1/kv/h HTTP/1.1", "Host: a", "Content-Length: +1", "", "a"),
-        request("PUT /v1/kv/h HTTP/1.1", "Host: a", "Content-Length: -1", "", "a"),
+            "PUT /v1/kv/h HTTP/1.1",
+            "Host: localhost",
+            "Content-Length: 1",
+            "Content-Length: 2",
+            "",
+            "ab"),
+        request("PUT /v1/kv/h HTTP/1.1", "Host: localhost", "Content-Length: 1, 2", "", "ab"),
+        request("PUT /v1/kv/h HTTP/1.1", "Host: localhost", "Content-Length: +1", "", "a"),
+        request("PUT /v1/kv/h HTTP/1.1", "Host: localhost", "Content-Length: -1", "", "a"),
         request(
             "PUT /v1/kv/h HTTP/1.1",
-            "Host: a",
+            "Host: localhost",
             "Content-Length: 1",
             "Transfer-Encoding: chunked",
             "",
@@ -84,7 +89,7 @@ class HostileHttpTest {
             ""),
         request(
             "PUT /v1/kv/h HTTP/1.1",
-            "Host: a",
+            "Host: localhost",
             "Transfer-Encoding: gzip",
             "",
             "1",
@@ -94,7 +99,7 @@ class HostileHttpTest {
             ""),
         request(
             "PUT /v1/kv/h HTTP/1.1",
-            "Host: a",
+            "Host: localhost",
             "Transfer-Encoding: chunked",
             "",
             "zz",
@@ -102,16 +107,16 @@ class HostileHttpTest {
             "0",
             "",
             ""),
-        "PUT /v1/kv/h HTTP/1.1\nHost: a\nContent-Length: 1\n\na",
-        request("PUT /v1/kv/h HTTP/1.1", "Host: a\nContent-Length: 1", "", "a"),
-        request("GET /v1/kv/h HTTP/1.1", "Host: a", "X\u0000Y: b", "", ""),
-        request("GET /v1/kv/h HTTP/1.1", "Host: a", "X: b\u0000c", "", ""),
+        "PUT /v1/kv/h HTTP/1.1\nHost: localhost\nContent-Length: 1\n\na",
+        request("PUT /v1/kv/h HTTP/1.1", "Host: localhost\nContent-Length: 1", "", "a"),
+        request("GET /v1/kv/h HTTP/1.1", "Host: localhost", "X\u0000Y: b", "", ""),
+        request("GET /v1/kv/h HTTP/1.1", "Host: localhost", "X: b\u0000c", "", ""),
         request("GET /v1/kv/h HTTP/1.1", "Host : a", "", ""),
-        request("GET /v1/kv/h HTTP/1.1", " Host: a", "", ""),
-        request("GET  /v1/kv/h HTTP/1.1 x", "Host: a", "", ""),
-        request("GET /v1/kv/h", "Host: a", "", ""),
+        request("GET /v1/kv/h HTTP/1.1", " Host: localhost", "", ""),
+        request("GET  /v1/kv/h HTTP/1.1 x", "Host: localhost", "", ""),
+        request("GET /v1/kv/h", "Host: localhost", "", ""),
         request("GET /v1/kv/h HTTP/1.1", "", ""),
-        request("GET /v1/kv/h HTTP/1.1", "Host: a", "Host: b", "", ""),
+        request("GET /v1/kv/h HTTP/1.1", "Host: localhost", "Host: b", "", ""),
         request("what is this", "", ""));
   }
 
@@ -131,7 +136,8 @@ class HostileHttpTest {
   @Test
   void endlessBodyIsRefusedAfterATimeout() throws Exception {
     try (RawHttpClient.Connection connection = http.connect()) {
-      connection.write("PUT /v1/kv/slow HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nabc");
+      connection.write(
+          "PUT /v1/kv/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10\r\n\r\nabc");
       Response response = node.clock.runDuring(() -> connection.answer(false));
       assertEquals(408, response.status());
       assertEquals("body-timeout", response.json().get("code").asText());
@@ -144,7 +150,7 @@ class HostileHttpTest {
   void endlessChunkedBodyIsRefusedAtTheSizeLimit() throws Exception {
     try (RawHttpClient.Connection connection = http.connect()) {
       connection.write(
-          "PUT /v1/kv/endless HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n");
+          "PUT /v1/kv/endless HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n");
       String chunk = "4000\r\n" + "x".repeat(0x4000) + "\r\n";
       try {
         for (int i = 0; i < 40; i++) {
@@ -167,7 +173,7 @@ class HostileHttpTest {
         RawHttpClient.Connection connection = http.connect();
         connections.add(connection);
         connection.write(
-            request("PUT /v1/kv/held HTTP/1.1", "Host: a", "Content-Length: 500000", "", "")
+            request("PUT /v1/kv/held HTTP/1.1", "Host: localhost", "Content-Length: 500000", "", "")
                 + "x".repeat(400_000));
       }
       Waiting.until("the bodies that exceed the limit are refused", () -> responses(503) >= 4);
@@ -191,7 +197,7 @@ class HostileHttpTest {
     int parts = 15;
     long refusedBefore = responses(413);
     try (RawHttpClient.Connection connection = http.connect()) {
-      String head = "PUT /v1/kv/large HTTP/1.1\r\nHost: a\r\nContent-Length: ";
+      String head = "PUT /v1/kv/large HTTP/1.1\r\nHost: localhost\r\nContent-Length: ";
       connection.write(head + (parts + 1) * part.length + "\r\n\r\n");
       connection.write(part);
       Waiting.until("the node has answered", () -> responses(413) > refusedBefore);
@@ -218,7 +224,7 @@ class HostileHttpTest {
       connection.write(
           request(
               "PUT /v1/kv/large HTTP/1.1",
-              "Host: a",
+              "Host: localhost",
               "Expect: 100-continue",
               "Content-Length: 50000000",
               "",
@@ -236,7 +242,7 @@ class HostileHttpTest {
         http.raw(
             request(
                 "PUT /v1/kv/chunked HTTP/1.1",
-                "Host: a",
+                "Host: localhost",
                 "Transfer-Encoding: chunked",
                 "",
                 "3",
@@ -256,7 +262,7 @@ class HostileHttpTest {
       connection.write(
           request(
               "PUT /v1/kv/continued HTTP/1.1",
-              "Host: a",
+              "Host: localhost",
               "Expect: 100-continue",
               "Content-Length: 2",
               "",
@@ -270,7 +276,7 @@ class HostileHttpTest {
   @Test
   void clientWithAnEndlessHeadIsDisconnected() throws Exception {
     try (RawHttpClient.Connection connection = http.connect()) {
-      connection.write("GET /livez HTTP/1.1\r\nHost: a\r\nX-Slow: ");
+      connection.write("GET /livez HTTP/1.1\r\nHost: localhost\r\nX-Slow: ");
       assertTrue(node.clock.runDuring(connection::closedByPeer), "the connection is closed");
     }
   }
@@ -300,7 +306,7 @@ class HostileHttpTest {
       StringBuilder requests = new StringBuilder();
       for (int i = 0; i < 20; i++) {
         requests
-            .append("PUT /v1/kv/pipe HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n")
+            .append("PUT /v1/kv/pipe HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n")
             .append(10 + i);
       }
       connection.write(requests.toString());

@@ -35,14 +35,14 @@ class LastAnswerTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "GET /v1/kv/a HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n",
-        "PUT /v1/ids/a HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc"
+        "GET /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nHost: b\r\n\r\n",
+        "PUT /v1/ids/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\nabc"
       })
   void requestAfterTheLastResponseIsNotProcessed(String refused) throws Exception {
     String key = "/v1/kv/behind" + refused.length();
     try (RawHttpClient.Connection connection = http.connect()) {
       connection.write(
-          refused + "PUT " + key + " HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\nx");
+          refused + "PUT " + key + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nx");
       RawHttpClient.Response last = connection.answer(false);
       assertTrue(last.status() >= 400, last.text());
       assertEquals("close", last.header("connection"));

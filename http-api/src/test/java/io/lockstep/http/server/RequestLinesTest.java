@@ -137,7 +137,7 @@ class RequestLinesTest {
     RawHttpClient http = serve(2_000);
     http.post("/v1/locks/l:acquire", "{\"ttl\":\"60s\"}");
     try (RawHttpClient.Connection slowBody = http.connect()) {
-      slowBody.write("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\nx");
+      slowBody.write("PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\nx");
       assertEquals(423, http.post("/v1/locks/l:acquire", "{\"wait\":\"2100ms\"}").status());
       slowBody.write("y");
       assertEquals(201, slowBody.answer(false).status());

@@ -1,4 +1,4 @@
-package io.lockstep.http.cluster;
+package io.lockstep.http.auth;
 
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AuthMode;
@@ -35,7 +35,7 @@ public final class NetworkExposure {
   }
 
   /** The warnings for a cluster in the mode {@code off}. */
-  List<String> warnings(KvView view) {
+  public List<String> warnings(KvView view) {
     List<String> warnings = new ArrayList<>();
     if (view.access().mode() != AuthMode.OFF) {
       return warnings;
