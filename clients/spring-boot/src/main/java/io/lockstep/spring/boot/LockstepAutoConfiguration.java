@@ -15,12 +15,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -38,6 +40,22 @@ public final class LockstepAutoConfiguration {
     return ClientFactory.create(properties, tokens.getIfAvailable());
   }
 
+  /**
+   * No default is safe. A common one lets two applications skip each other's jobs, and one from the
+   * application's name would give two versions of an application different locks.
+   */
+  private static String lockPrefix(Environment environment) {
+    return Binder.get(environment)
+        .bind("lockstep.lock-prefix", String.class)
+        .orElseThrow(
+            () ->
+                InvalidPropertyException.missing(
+                    "lockstep.lock-prefix",
+                    "Give each application its own, such as shop/, so that it shares no lock by"
+                        + " accident. If the application already runs without one, keep its locks"
+                        + " with an empty value: lockstep.lock-prefix="));
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(LockProvider.class)
   @Import(LockedMethods.class)
@@ -45,8 +63,11 @@ public final class LockstepAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(LockProvider.class)
     LockstepLockProvider lockstepLockProvider(
-        Lockstep client, LockstepProperties properties, LockedMethods methods) {
-      LockstepLockProvider provider = new LockstepLockProvider(client, properties.lockPrefix());
+        Lockstep client,
+        LockstepProperties properties,
+        Environment environment,
+        LockedMethods methods) {
+      LockstepLockProvider provider = new LockstepLockProvider(client, lockPrefix(environment));
       Duration grace = properties.jobGrace();
       // A wrong grace stops the start, and not the first job.
       InvalidPropertyException.naming(
@@ -62,10 +83,12 @@ public final class LockstepAutoConfiguration {
   static class IntegrationConfiguration {
     @Bean
     @ConditionalOnMissingBean(LockRegistry.class)
-    LockstepLockRegistry lockstepLockRegistry(Lockstep client, LockstepProperties properties) {
+    LockstepLockRegistry lockstepLockRegistry(
+        Lockstep client, LockstepProperties properties, Environment environment) {
+      String prefix = lockPrefix(environment);
       return InvalidPropertyException.naming(
           "lockstep.lock-ttl",
-          () -> new LockstepLockRegistry(client, properties.lockPrefix(), properties.lockTtl()));
+          () -> new LockstepLockRegistry(client, prefix, properties.lockTtl()));
     }
   }
 
@@ -75,10 +98,12 @@ public final class LockstepAutoConfiguration {
   static class Integration6Configuration {
     @Bean
     @ConditionalOnMissingBean(LockRegistry.class)
-    LockstepLockRegistry6 lockstepLockRegistry(Lockstep client, LockstepProperties properties) {
+    LockstepLockRegistry6 lockstepLockRegistry(
+        Lockstep client, LockstepProperties properties, Environment environment) {
+      String prefix = lockPrefix(environment);
       return InvalidPropertyException.naming(
           "lockstep.lock-ttl",
-          () -> new LockstepLockRegistry6(client, properties.lockPrefix(), properties.lockTtl()));
+          () -> new LockstepLockRegistry6(client, prefix, properties.lockTtl()));
     }
   }
 

@@ -16,7 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param authToken Token that authenticates the application.
  * @param timeout Time for one call with all its retries, from 100ms to 24h.
  * @param owner Name that others see as the holder of a lock. By default PID@HOST.
- * @param lockPrefix Beginning of the names of ShedLock's and Spring Integration's locks.
+ * @param lockPrefix Beginning of the names of ShedLock's and Spring Integration's locks. Required
+ *     with either of them, and may be empty.
  * @param lockTtl Time for which a lock of Spring Integration outlives a dead holder, from 1s to
  *     24h.
  * @param authTokenFile File with the token, if auth-token is not set. The client follows its

@@ -29,6 +29,7 @@ class GracefulStopIT {
                 System.getProperty("java.class.path"),
                 "-Dlockstep.timeout=1m",
                 JobsMain.class.getName(),
+                "--lockstep.lock-prefix=",
                 "--spring.main.lazy-initialization=true"));
     for (String pool : List.of("execution", "scheduling")) {
       arguments.add("--spring.task." + pool + ".shutdown.await-termination=true");

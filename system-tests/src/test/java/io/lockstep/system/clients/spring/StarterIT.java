@@ -12,6 +12,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.shedlock.LockstepLockProvider;
 import io.lockstep.spring.boot.LockstepAutoConfiguration;
 import io.lockstep.spring.boot.LockstepMetrics;
 import io.lockstep.spring.boot.LockstepProperties;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -53,9 +55,11 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ExtendWith(LockstepExtension.class)
 @Timeout(300)
 class StarterIT {
-  private final ApplicationContextRunner withoutEndpoints =
+  private final ApplicationContextRunner withoutProperties =
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(LockstepAutoConfiguration.class));
+  private final ApplicationContextRunner withoutEndpoints =
+      withoutProperties.withPropertyValues("lockstep.lock-prefix=");
   private final LockstepNode node;
   private final ApplicationContextRunner runner;
 
@@ -107,6 +111,40 @@ class StarterIT {
               assertEquals(Status.UP, health.getStatus());
               assertEquals("n1", health.getDetails().get("leader"));
             });
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {LockProvider.class, LockRegistry.class})
+  void eitherAdapterStopsTheStartWithoutALockPrefix(Class<?> absent) {
+    withoutProperties
+        .withPropertyValues("lockstep.endpoints=" + node.endpoint())
+        .withClassLoader(new FilteredClassLoader(absent.getPackageName()))
+        .run(
+            context -> {
+              String failure = String.valueOf(context.getStartupFailure());
+              assertTrue(failure.contains("lockstep.lock-prefix is missing"), failure);
+            });
+  }
+
+  @Test
+  void applicationWithOnlyTheClientNeedsNoLockPrefix() {
+    withoutProperties
+        .withPropertyValues("lockstep.endpoints=" + node.endpoint())
+        .withClassLoader(
+            new FilteredClassLoader("net.javacrumbs.shedlock", "org.springframework.integration"))
+        .run(context -> assertEquals(Status.UP, health(context)));
+  }
+
+  @Test
+  void emptyLockPrefixSharesTheLocksOfInstancesWithoutOne(Lockstep other) {
+    Duration hour = Duration.ofHours(1);
+    var job = new LockConfiguration(Instant.now(), "job-without-prefix", hour, hour);
+    assertTrue(new LockstepLockProvider(other).lock(job).isPresent());
+
+    runner.run(context -> assertTrue(context.getBean(LockProvider.class).lock(job).isEmpty()));
+    runner
+        .withPropertyValues("lockstep.lock-prefix=other/")
+        .run(context -> assertTrue(context.getBean(LockProvider.class).lock(job).isPresent()));
   }
 
   @Test
