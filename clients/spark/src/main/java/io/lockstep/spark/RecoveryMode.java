@@ -32,7 +32,7 @@ final class RecoveryMode {
     option(conf, "authTokenFile").map(Path::of).ifPresent(settings::tokenFile);
     String ttlKey = PREFIX + "ttl";
     Duration ttl = conf.contains(ttlKey) ? Duration.ofMillis(conf.getTimeAsMs(ttlKey)) : null;
-    namespace = new Namespace(settings, "spark", option(conf, "clusterId").orElse("default"), ttl);
+    namespace = new Namespace(settings, "spark", clusterId(conf), ttl);
     store = new RecoveryStore(namespace, serializer);
   }
 
@@ -42,6 +42,16 @@ final class RecoveryMode {
 
   LeaderElectionAgent campaign(LeaderElectable master) {
     return ElectionAgent.start(namespace, store, master);
+  }
+
+  /** With a common default, the master of one Spark cluster would take over another's workers. */
+  private static String clusterId(SparkConf conf) {
+    String message =
+        "The option "
+            + PREFIX
+            + "clusterId is missing. Give each Spark cluster its own. If this cluster already runs"
+            + " without one, keep its election and its state with the value 'default'.";
+    return option(conf, "clusterId").orElseThrow(() -> new IllegalArgumentException(message));
   }
 
   private static Optional<String> option(SparkConf conf, String name) {

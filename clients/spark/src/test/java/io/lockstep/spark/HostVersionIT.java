@@ -27,6 +27,9 @@ class HostVersionIT {
     public static void main(String[] args) {
       SparkConf conf = new SparkConf(false);
       conf.set("spark.deploy.lockstep.endpoints", "http://127.0.0.1:1");
+      if (args.length > 1) {
+        conf.set("spark.deploy.lockstep.clusterId", args[1]);
+      }
       JavaSerializer serializer = new JavaSerializer(conf);
       System.setProperty("java.specification.version", args[0]);
       try {
@@ -54,12 +57,19 @@ class HostVersionIT {
   }
 
   @Test
+  void masterWithoutAClusterIdExitsAndNamesTheRemedy() throws Exception {
+    String output = ChildJvm.run(folder, 1, Host.class, "17");
+
+    assertTrue(output.contains("spark.deploy.lockstep.clusterId is missing"), output);
+  }
+
+  @Test
   void factoryIsCompiledForJava8() throws IOException {
     assertEquals(8, ChildJvm.javaVersionOf(LockstepRecoveryModeFactory.class));
   }
 
   private String run(int status, String scala, String java) throws Exception {
     Files.writeString(folder.resolve("library.properties"), "version.number=" + scala);
-    return ChildJvm.run(folder, status, Host.class, java);
+    return ChildJvm.run(folder, status, Host.class, java, "shop");
   }
 }
