@@ -600,6 +600,8 @@
           <version>3.5.5</version>
           <configuration>
             <argLine>@{jvm.agent} ${jvm.access} ${jvm.speed} -Xmx1500m -ea</argLine>
+            <!-- The test kit refuses it. -->
+            <excludedEnvironmentVariables>LOCKSTEP_ENDPOINTS</excludedEnvironmentVariables>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -631,6 +633,8 @@
           <version>3.5.5</version>
           <configuration>
             <argLine>@{jvm.agent} ${jvm.access} -Xmx1500m -ea</argLine>
+            <!-- The test kit refuses it. -->
+            <excludedEnvironmentVariables>LOCKSTEP_ENDPOINTS</excludedEnvironmentVariables>
             <includes>
               <include>**/*IT.java</include>
             </includes>

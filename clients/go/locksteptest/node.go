@@ -24,10 +24,13 @@ type Node struct {
 }
 
 // Start returns an empty node. Later tests reuse its process, and parallel tests get one each.
-// Until the test ends, [lockstep.New] reaches this node, and LOCKSTEP_ENDPOINTS names it unless
-// the test has set that variable.
+// Until the test ends, [lockstep.New] reaches this node, and LOCKSTEP_ENDPOINTS names it.
+// The test fails at once if that variable was set before.
 func Start(t testing.TB) *Node {
 	t.Helper()
+	if err := config.RefuseOtherCluster(); err != nil {
+		t.Fatal("locksteptest: ", err)
+	}
 	var p *process
 	var err error
 	select {

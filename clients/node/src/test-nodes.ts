@@ -1,5 +1,7 @@
 const ENDPOINTS = "LOCKSTEP_ENDPOINTS";
 const CREDENTIALS = ["LOCKSTEP_CERTS", "LOCKSTEP_AUTH_TOKEN", "LOCKSTEP_AUTH_TOKEN_FILE"];
+/** Lists the running nodes, so that the kit of a child process accepts them. */
+const TEST_NODES = "_LOCKSTEP_TEST_NODES";
 
 type Variables = Record<string, string | undefined>;
 
@@ -12,33 +14,38 @@ function shared<T>(name: string, initial: T): T {
 export const testNodes = shared<string[]>("lockstep.testNodes", []);
 
 const kit = shared<{
-  /** The value of LOCKSTEP_ENDPOINTS that the kit has set or found. */
+  /** The value that the kit has given LOCKSTEP_ENDPOINTS. */
   variable?: string;
-  /** The values that it had before a node began. A test may restore one from its own copy. */
-  earlier: Set<string | undefined>;
-  /** The endpoints of the nodes that have ended. */
-  ended: Set<string | undefined>;
-  /** The values to restore, if the kit has set LOCKSTEP_ENDPOINTS. */
+  /** The endpoints of the nodes that have ended. A test may restore one from its own copy. */
+  ended: Set<string>;
+  /** The values to restore after the last node. */
   replaced?: Variables;
-}>("lockstep.testVariables", { earlier: new Set(), ended: new Set() });
+}>("lockstep.testVariables", { ended: new Set() });
+
+/** A test could pass the value to a client. While a node runs, the variable belongs to the tests. */
+export function refuseOtherCluster(environment: Variables): void {
+  const value = environment[ENDPOINTS]?.trim();
+  if (!value || testNodes.length > 0 || kit.ended.has(value)) return;
+  if (environment[TEST_NODES]?.split(" ").includes(value)) return;
+  throw new Error(
+    `${ENDPOINTS} was set before the test kit began, so a test could change that cluster. ` +
+      `Run the tests without it, as in: env -u ${ENDPOINTS} npm test`,
+  );
+}
 
 /** Makes a node the target of clients and child processes. Returns the function that ends that. */
 export function addTestNode(endpoint: string, shell: Variables): () => void {
-  const present = process.env[ENDPOINTS];
-  const mayReplace = isOwn() || !present || present === shell[ENDPOINTS] || kit.ended.has(present);
-  if (testNodes.length === 0) kit.variable = present;
-  kit.earlier.add(shell[ENDPOINTS]).add(kit.variable);
-  testNodes.push(endpoint);
-  if (mayReplace) {
+  if (testNodes.length === 0) {
     // A test node would refuse the shell's credentials.
     const hidden = CREDENTIALS.filter((name) => shell[name] && process.env[name] === shell[name]);
-    kit.replaced ??= { [ENDPOINTS]: present };
-    for (const name of hidden) {
-      kit.replaced[name] = shell[name];
-      setVariable(name, undefined);
-    }
-    setVariable(ENDPOINTS, (kit.variable = endpoint));
+    const names = [ENDPOINTS, TEST_NODES, ...hidden];
+    kit.replaced = Object.fromEntries(names.map((name) => [name, process.env[name]]));
+    for (const name of names) setVariable(name, undefined);
   }
+  const isFree = !isSetByTest();
+  testNodes.push(endpoint);
+  setVariable(TEST_NODES, testNodes.join(" "));
+  if (isFree) setVariable(ENDPOINTS, (kit.variable = endpoint));
   return () => removeTestNode(endpoint);
 }
 
@@ -46,10 +53,9 @@ function removeTestNode(endpoint: string): void {
   if (!testNodes.includes(endpoint)) return;
   testNodes.splice(testNodes.indexOf(endpoint), 1);
   kit.ended.add(endpoint);
-  if (isOwn()) {
-    kit.variable = testNodes.at(-1) ?? kit.replaced?.[ENDPOINTS];
-    setVariable(ENDPOINTS, kit.variable);
-  }
+  setVariable(TEST_NODES, testNodes.join(" ") || undefined);
+  if (process.env[ENDPOINTS] === kit.variable)
+    setVariable(ENDPOINTS, (kit.variable = testNodes.at(-1)));
   if (testNodes.length > 0) return;
   for (const [name, value] of Object.entries(kit.replaced ?? {}))
     if (process.env[name] === undefined) setVariable(name, value);
@@ -60,19 +66,7 @@ function removeTestNode(endpoint: string): void {
 export function isSetByTest(): boolean {
   const value = process.env[ENDPOINTS];
   if (testNodes.length === 0 || !value?.trim() || value === kit.variable) return false;
-  // A service may load the shell's cluster from a file, in another spelling.
-  const earlier = [...kit.earlier].flatMap(addresses);
-  const isEarlier = addresses(value).some((address) => earlier.includes(address));
-  return testNodes.includes(value) || !(isEarlier || kit.ended.has(value));
-}
-
-function addresses(endpoints = ""): string[] {
-  return (
-    endpoints
-      .toLowerCase()
-      .replace(/https?:\/\//g, "")
-      .match(/[^\s,/]+/g) ?? []
-  );
+  return testNodes.includes(value) || !kit.ended.has(value);
 }
 
 /** A client of another cluster still gets the credentials that the kit hides. */
@@ -80,10 +74,6 @@ export function hiddenCredential(name: string, endpoints: string): string | unde
   if (name in process.env || testNodes.includes(endpoints)) return undefined;
   const value = kit.replaced?.[name]?.trim();
   return value === "" ? undefined : value;
-}
-
-function isOwn(): boolean {
-  return kit.replaced !== undefined && process.env[ENDPOINTS] === kit.variable;
 }
 
 function setVariable(name: string, value: string | undefined): void {

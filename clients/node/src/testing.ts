@@ -1,5 +1,5 @@
 import { Lockstep } from "./client.js";
-import { addTestNode } from "./test-nodes.js";
+import { addTestNode, refuseOtherCluster } from "./test-nodes.js";
 import { startProcess } from "./test-process.js";
 
 const WARM_UP_MAX_MS = 300_000;
@@ -32,11 +32,12 @@ export interface TestNode {
 
 /**
  * Starts the jar in `LOCKSTEP_JAR`, the installation in `LOCKSTEP_HOME`, or `lockstep` on the PATH.
- * Each client without the option `endpoints` then reaches this node, also an existing one
- * unless it holds or awaits a grant. Until `close`, `LOCKSTEP_ENDPOINTS` names the node, unless the
- * test has set that variable.
+ * Each client without the option `endpoints` then reaches this node, also an existing one.
+ * Until `close`, `LOCKSTEP_ENDPOINTS` names the node. It rejects if that variable was set before.
  */
 export async function startNode(): Promise<TestNode> {
+  refuseOtherCluster(SHELL);
+  refuseOtherCluster(process.env);
   const {
     addresses: [endpoint = "", zooKeeper = ""],
     send,

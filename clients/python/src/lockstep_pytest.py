@@ -13,7 +13,8 @@ if TYPE_CHECKING:
     from lockstep import Client
     from lockstep.testing import Faults, Node
 
-_SHELL_ENDPOINTS = os.environ.get("LOCKSTEP_ENDPOINTS", "")
+# A test module can read a variable that a fixture deletes later.
+_SHELL = dict(os.environ)
 
 # The links live as long as their node, because a service can keep its client between tests.
 _faults_of_nodes: dict["Node", "Faults"] = {}
@@ -24,7 +25,9 @@ _faults_in_use: list["Faults"] = []
 def lockstep_node() -> Iterator["Node"]:
     """A Lockstep node that all tests of the run share."""
     from lockstep.testing import Node
+    from lockstep.testing._ambient import refuse_other_cluster
 
+    refuse_other_cluster(_SHELL)
     with Node() as node:
         yield node
 
@@ -49,7 +52,7 @@ class _Run:
     def __init__(self) -> None:
         from lockstep.testing._ambient import Redirection
 
-        self.redirection = Redirection(_SHELL_ENDPOINTS)
+        self.redirection = Redirection()
         self.nodes: dict[object, Node] = {}
         # The living fixtures that have asked for the node, also through another fixture.
         self.users: dict[object, str] = {}
@@ -59,17 +62,12 @@ class _Run:
         return not {"lockstep_node", *self.users.values()}.isdisjoint(fixtures)
 
     def redirect(self) -> None:
-        if endpoints := [_faults_of(node).endpoint for node in self.nodes.values()]:
-            self.redirection.begin(endpoints[-1], endpoints)
+        if nodes := list(self.nodes.values()):
+            self.redirection.begin(_faults_of(nodes[-1]).endpoint)
 
     def ensure_redirection(self) -> None:
         if not self.redirection.is_active:
             self.redirect()
-
-    def restore(self) -> None:
-        self.redirection.end()
-        if not self.users:
-            self.redirection.return_clients()
 
 
 _run: _Run | None = None
@@ -109,10 +107,9 @@ def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, 
 def pytest_fixture_post_finalizer(fixturedef: Any) -> None:
     if _run:
         _run.redirection.forget(fixturedef)
-        if _run.nodes.pop(fixturedef, None) and not _run.nodes:
-            _run.redirection.end_refusals()
+        _run.nodes.pop(fixturedef, None)
         if _run.users.pop(fixturedef, None) and not _run.test_uses_node:
-            _run.restore()
+            _run.redirection.end()
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -123,12 +120,12 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
         if _run.test_uses_node:
             _run.redirect()
         else:
-            _run.restore()
+            _run.redirection.end()
 
 
 def pytest_unconfigure() -> None:
     if _run:
-        _run.restore()
+        _run.redirection.end()
 
 
 @pytest.fixture

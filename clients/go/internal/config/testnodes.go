@@ -8,76 +8,102 @@ import (
 	"sync"
 )
 
-const endpointsVariable = "LOCKSTEP_ENDPOINTS"
+const (
+	endpointsVariable = "LOCKSTEP_ENDPOINTS"
+	// testNodesVariable lists the running nodes, so that the kit of a child process accepts them.
+	testNodesVariable = "_LOCKSTEP_TEST_NODES"
+)
 
-// ErrNotTheTestNode keeps a test away from the cluster of the developer's shell.
+// ErrNotTheTestNode keeps a test away from the cluster of "lockstep up".
 var ErrNotTheTestNode = errors.New("this client has its endpoints from the environment, not from the test node: " +
 	"create it after locksteptest.Start, and in parallel tests give it WithEndpoints(node.Endpoint)")
 
-// shell has the variables at the start of the process. Any other value comes from a test.
-var shell = map[string]string{
-	endpointsVariable:          os.Getenv(endpointsVariable),
-	"LOCKSTEP_CERTS":           os.Getenv("LOCKSTEP_CERTS"),
-	"LOCKSTEP_AUTH_TOKEN":      os.Getenv("LOCKSTEP_AUTH_TOKEN"),
-	"LOCKSTEP_AUTH_TOKEN_FILE": os.Getenv("LOCKSTEP_AUTH_TOKEN_FILE"),
-}
+var errOtherCluster = errors.New("LOCKSTEP_ENDPOINTS was set before the test kit began, so a test could change that cluster: " +
+	"run the tests without it, as in: env -u LOCKSTEP_ENDPOINTS go test")
+
+// These describe the start of the process. Any other value comes from a test.
+var (
+	shellNamesOtherCluster = namesOtherCluster()
+	shellCredentials       = map[string]string{
+		"LOCKSTEP_CERTS":           os.Getenv("LOCKSTEP_CERTS"),
+		"LOCKSTEP_AUTH_TOKEN":      os.Getenv("LOCKSTEP_AUTH_TOKEN"),
+		"LOCKSTEP_AUTH_TOKEN_FILE": os.Getenv("LOCKSTEP_AUTH_TOKEN_FILE"),
+	}
+)
 
 // kit has the nodes that tests use now, and its changes of the environment.
 var kit struct {
 	sync.Mutex
 	nodes    []string          // their endpoints, the latest last
-	variable string            // LOCKSTEP_ENDPOINTS after the last start or end of a test
-	replaced map[string]string // the earlier values; nil unless the kit has set LOCKSTEP_ENDPOINTS
+	variable string            // the value that the kit has given LOCKSTEP_ENDPOINTS
+	replaced map[string]string // the values to restore after the last node
+}
+
+func namesOtherCluster() bool {
+	value := trim(os.Getenv(endpointsVariable))
+	return value != "" && !slices.Contains(strings.Fields(os.Getenv(testNodesVariable)), value)
+}
+
+// RefuseOtherCluster fails if LOCKSTEP_ENDPOINTS has a value that no kit has set, because a test
+// could pass it to a client. While a node is in use, the variable belongs to the tests.
+func RefuseOtherCluster() error {
+	kit.Lock()
+	defer kit.Unlock()
+	if shellNamesOtherCluster || len(kit.nodes) == 0 && namesOtherCluster() {
+		return errOtherCluster
+	}
+	return nil
 }
 
 // AddTestNode makes a node the target of new clients and child processes, until its removal.
 // It does without t.Setenv, which forbids parallel tests.
 func AddTestNode(endpoint string) (remove func()) {
-	changeTestNodes(func() { kit.nodes = append(kit.nodes, endpoint) })
-	return func() {
-		changeTestNodes(func() {
-			kit.nodes = slices.DeleteFunc(kit.nodes, func(other string) bool { return other == endpoint })
-		})
-	}
-}
-
-// changeTestNodes never lets the shell's value show between two nodes, because other tests run meanwhile.
-func changeTestNodes(change func()) {
 	kit.Lock()
 	defer kit.Unlock()
-	present := os.Getenv(endpointsVariable)
-	isOwn := kit.replaced != nil && present == kit.variable
 	if len(kit.nodes) == 0 {
-		kit.variable = present
+		takeOverVariables()
 	}
-	change()
-	switch {
-	case len(kit.nodes) == 0:
-		for name, value := range kit.replaced {
-			if os.Getenv(name) == "" || name == endpointsVariable && isOwn {
-				setVariable(name, value)
-			}
+	kit.nodes = append(kit.nodes, endpoint)
+	pointAtLatestNode()
+	return func() {
+		kit.Lock()
+		defer kit.Unlock()
+		if kit.nodes = slices.DeleteFunc(kit.nodes, func(other string) bool { return other == endpoint }); len(kit.nodes) > 0 {
+			pointAtLatestNode()
+		} else {
+			restoreVariables()
 		}
-		kit.replaced = nil
-	case isOwn || present == "" || present == shell[endpointsVariable]:
-		pointAt(kit.nodes[len(kit.nodes)-1], present)
 	}
 }
 
-// pointAt also hides the shell's credentials, which a test node would refuse.
-func pointAt(endpoint, present string) {
-	kit.variable = endpoint
-	setVariable(endpointsVariable, endpoint)
-	if kit.replaced != nil {
-		return
-	}
-	kit.replaced = map[string]string{endpointsVariable: present}
-	for name, value := range shell {
-		if name != endpointsVariable && value != "" && os.Getenv(name) == value {
+// takeOverVariables also hides the shell's credentials, which a test node would refuse.
+func takeOverVariables() {
+	kit.variable = os.Getenv(endpointsVariable)
+	kit.replaced = map[string]string{endpointsVariable: kit.variable, testNodesVariable: os.Getenv(testNodesVariable)}
+	for name, value := range shellCredentials {
+		if value != "" && os.Getenv(name) == value {
 			kit.replaced[name] = value
 			setVariable(name, "")
 		}
 	}
+}
+
+// pointAtLatestNode leaves a value that a test has set.
+func pointAtLatestNode() {
+	setVariable(testNodesVariable, strings.Join(kit.nodes, " "))
+	if present := os.Getenv(endpointsVariable); present == "" || present == kit.variable {
+		kit.variable = kit.nodes[len(kit.nodes)-1]
+		setVariable(endpointsVariable, kit.variable)
+	}
+}
+
+func restoreVariables() {
+	for name, value := range kit.replaced {
+		if present := os.Getenv(name); present == "" || present == kit.variable || name == testNodesVariable {
+			setVariable(name, value)
+		}
+	}
+	kit.replaced = nil
 }
 
 func setVariable(name, value string) {
@@ -105,7 +131,7 @@ func (c *Config) PreferTestNode() {
 	defer kit.Unlock()
 	if c.IsAmbient && len(kit.nodes) > 0 {
 		value := os.Getenv(endpointsVariable)
-		if trim(value) == c.Endpoints && value != kit.variable && !namesClusterOfShell(value) {
+		if trim(value) == c.Endpoints && value != kit.variable {
 			c.IsAmbient = false
 		} else if len(kit.nodes) == 1 {
 			c.Endpoints, c.IsAmbient, c.Certificates, c.Token, c.TokenFile = kit.nodes[0], false, "", "", ""
@@ -120,17 +146,6 @@ func (c *Config) PreferTestNode() {
 			}
 		}
 	}
-}
-
-// namesClusterOfShell recognizes that cluster in any spelling, because a service may load it from a file.
-func namesClusterOfShell(value string) bool {
-	own := addresses(shell[endpointsVariable])
-	return value == shell[endpointsVariable] ||
-		slices.ContainsFunc(addresses(value), func(address string) bool { return slices.Contains(own, address) })
-}
-
-func addresses(endpoints string) []string {
-	return strings.Fields(strings.NewReplacer("http://", "", "https://", "", "/", "", ",", " ").Replace(strings.ToLower(endpoints)))
 }
 
 // MissesTestNode reports whether a call must fail with [ErrNotTheTestNode].

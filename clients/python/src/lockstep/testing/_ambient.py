@@ -1,17 +1,19 @@
-"""Keeps a test away from the cluster of the developer's shell."""
+"""Leads the clients of a test to its node."""
 
 import os
-import re
 import weakref
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
-from .._lease import Lease
 from .._settings import Settings, read_settings
 from .._transport import Transport, ambient_clients
 
 _ENDPOINTS = "LOCKSTEP_ENDPOINTS"
 _CREDENTIALS = ("LOCKSTEP_CERTS", "LOCKSTEP_AUTH_TOKEN", "LOCKSTEP_AUTH_TOKEN_FILE")
+# Lists the running nodes and links of all kits, so that the kit of a child process accepts them.
+_TEST_NODES = "_LOCKSTEP_TEST_NODES"
+_AT_IMPORT = dict(os.environ)
 
 Variables = dict[str, str | None]
 
@@ -19,20 +21,47 @@ kit_endpoints: set[str] = set()
 """The URLs of all nodes and links of the kit. A client of one of them stays there."""
 
 
+def refuse_other_cluster(environment: Mapping[str, str]) -> None:
+    """A test could pass the value to a client, and so change the cluster that it names."""
+    value = environment.get(_ENDPOINTS, "").strip()
+    if value and value not in environment.get(_TEST_NODES, "").split():
+        raise RuntimeError(
+            f"{_ENDPOINTS} was set before the test kit began, so a test could change that cluster."
+            f" Run the tests without it, as in: env -u {_ENDPOINTS} pytest"
+        )
+
+
+def check_environment() -> None:
+    """From the first node on, the variable belongs to the tests."""
+    if not kit_endpoints:
+        refuse_other_cluster(_AT_IMPORT)
+        refuse_other_cluster(os.environ)
+
+
+def announce(endpoint: str) -> Callable[[], None]:
+    """Marks a URL as one of the kit. Returns the function that the end of its node calls."""
+
+    def withdraw() -> None:
+        listed = os.environ.get(_TEST_NODES, "").split()
+        _set(_TEST_NODES, " ".join(each for each in listed if each != endpoint) or None)
+
+    kit_endpoints.add(endpoint)
+    _set(_TEST_NODES, f"{os.environ.get(_TEST_NODES, '')} {endpoint}".strip())
+    return withdraw
+
+
 class Redirection:
     """Points the environment at a test node, and the clients that have already read it."""
 
-    def __init__(self, shell_endpoints: str) -> None:
-        self._of_shell = _addresses(shell_endpoints)
+    def __init__(self) -> None:
         self.is_active = False
         self._endpoints: set[str] = set()
         self._replaced: Variables = {}
         self._seen: Variables = {}
         self._set_by: dict[object, Variables] = {}
-        self._homes = weakref.WeakKeyDictionary[Transport, Settings]()
+        self._moved = weakref.WeakSet[Transport]()
 
-    def begin(self, endpoint: str, running: list[str]) -> None:
-        """`running` has the endpoints of all nodes that have not ended."""
+    def begin(self, endpoint: str) -> None:
         self.is_active = True
         self._endpoints.add(endpoint)
         if os.environ.get(_ENDPOINTS) not in kit_endpoints - self._endpoints:
@@ -44,7 +73,7 @@ class Redirection:
                     _set(name, value)
         self.watch_variables()
         for client in list(ambient_clients):
-            self._move(client, endpoint, running)
+            self._move(client, endpoint)
 
     def end(self) -> None:
         """Restores each variable that no test has set. The clients stay where they are."""
@@ -59,17 +88,6 @@ class Redirection:
                 if name not in os.environ and None not in self._values_of_fixtures(name):
                     _set(name, self._replaced.pop(name))
         self.is_active = False
-        self.end_refusals()
-
-    def end_refusals(self) -> None:
-        for client in list(ambient_clients):
-            client.misses_test_node = False
-
-    def return_clients(self) -> None:
-        """A client with a lease stays, because it would repair that lease in its own cluster."""
-        for client in list(self._homes):
-            if not client.holdings():
-                client.use(self._homes.pop(client))
 
     def watch_variables(self) -> None:
         self._seen = {name: os.environ.get(name) for name in (_ENDPOINTS, *_CREDENTIALS)}
@@ -78,11 +96,7 @@ class Redirection:
         """The values that were set since `watch_variables` stay until `forget`."""
         before = self._seen
         self.watch_variables()
-        changes = dict(self._seen.items() - before.items())
-        # A service may load the shell's cluster from a file, in another spelling.
-        if self._of_shell & _addresses(changes.get(_ENDPOINTS) or ""):
-            del changes[_ENDPOINTS]
-        self._set_by[fixture] = changes
+        self._set_by[fixture] = dict(self._seen.items() - before.items())
 
     def forget(self, fixture: object) -> None:
         self._set_by.pop(fixture, None)
@@ -90,18 +104,12 @@ class Redirection:
     def _values_of_fixtures(self, name: str) -> list[str | None]:
         return [values[name] for values in self._set_by.values() if name in values]
 
-    def _move(self, client: Transport, endpoint: str, running: list[str]) -> None:
+    def _move(self, client: Transport, endpoint: str) -> None:
         url = client.settings.endpoints[0].url
-        if client in self._homes:
-            if url == endpoint or (url in running and _needs_its_cluster(client)):
-                return
-        elif url in kit_endpoints or self._is_chosen_by_fixture(client.settings):
+        is_chosen = url in kit_endpoints or self._is_chosen_by_fixture(client.settings)
+        if url == endpoint or (is_chosen and client not in self._moved):
             return
-        elif _needs_its_cluster(client):
-            client.misses_test_node = True
-            return
-        client.misses_test_node = False
-        self._homes.setdefault(client, client.settings)
+        self._moved.add(client)
         endpoints = read_settings({}, endpoint).endpoints
         client.use(replace(client.settings, endpoints=endpoints, tls=None, token=None))
 
@@ -112,15 +120,6 @@ class Redirection:
                 if (chosen.host, chosen.port) == (own.host, own.port):
                     return True
         return False
-
-
-def _needs_its_cluster(client: Transport) -> bool:
-    """It holds a grant or waits for one. Without any response so far, it is in no queue."""
-    return bool(client.cluster.id) and any(type(held) is not Lease for held in client.holdings())
-
-
-def _addresses(endpoints: str) -> set[str]:
-    return set(re.findall(r"[^\s,/]+", re.sub("https?://", "", endpoints.lower())))
 
 
 def _set(name: str, value: str | None) -> None:

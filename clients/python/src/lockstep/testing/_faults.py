@@ -7,7 +7,7 @@ from .._errors import BusyError, GrantLostError, LockstepError
 from .._grant import Grant, Target
 from .._request import Request
 from .._settings import read_settings
-from ._ambient import kit_endpoints
+from ._ambient import announce
 from ._link import Link
 from ._node import Node
 
@@ -30,7 +30,7 @@ class Faults:
         self.endpoint = self.etcd_endpoint = f"http://{http.address}"
         self.zookeeper_connect_string = zookeeper.address
         self._control = node._control
-        kit_endpoints.add(self.endpoint)
+        self._withdraw = announce(self.endpoint)
 
     def connect(self) -> Client:
         """Returns a new client of `endpoint`, which the caller closes."""
@@ -101,6 +101,7 @@ class Faults:
         try:
             self.reset()
         finally:
+            self._withdraw()
             self._rival.close()
             for link in self._links:
                 link.close()

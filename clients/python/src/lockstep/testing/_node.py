@@ -12,7 +12,7 @@ from pathlib import Path
 
 from .._client import Client
 from .._settings import read_settings
-from ._ambient import kit_endpoints
+from ._ambient import announce, check_environment
 from ._control import Control
 from ._server import find_server
 
@@ -31,6 +31,7 @@ class Node:
 
     The constructor takes more options of `lockstep node`, but none for its id, addresses, data or
     TLS. It returns when the node has granted a lock, and raises RuntimeError if it does not start.
+    So it does if LOCKSTEP_ENDPOINTS was set before the first node of the process.
 
     Attributes:
         endpoint: the URL for clients.
@@ -39,6 +40,7 @@ class Node:
     """
 
     def __init__(self, *options: str) -> None:
+        check_environment()
         for _ in range(_PORT_ATTEMPTS):
             client, peer, self.zookeeper_connect_string = _free_addresses(3)
             self.endpoint = self.etcd_endpoint = f"http://{client}"
@@ -50,7 +52,7 @@ class Node:
                 process = self._start([*addresses, *options], cleanup)
                 if _await_ready(process, client):
                     self._take_lock()
-                    kit_endpoints.add(self.endpoint)
+                    cleanup.callback(announce(self.endpoint))
                     self._cleanup = cleanup.pop_all()
                     return
                 log = self.log()

@@ -1,14 +1,13 @@
-// KitsIT runs these tests while LOCKSTEP_ENDPOINTS names a second node.
+// KitsIT runs these tests while REAL names a second node.
 const assert = require("node:assert/strict");
 const { execFile } = require("node:child_process");
 const { randomUUID } = require("node:crypto");
 const { once } = require("node:events");
 const { createServer } = require("node:http");
 const { test } = require("node:test");
-const { setTimeout: sleep } = require("node:timers/promises");
 const { promisify } = require("node:util");
 
-const { LOCKSTEP_ENDPOINTS: REAL, LOCKSTEP_HOME, TOP } = process.env;
+const { REAL, LOCKSTEP_HOME, TOP } = process.env;
 process.env.LOCKSTEP_AUTH_TOKEN = "secret"; // Before the import, it counts as the shell's.
 const { Lockstep } = require(`${TOP}/clients/node/target/src/index.js`);
 const { startNode } = require(`${TOP}/clients/node/target/src/testing.js`);
@@ -22,9 +21,16 @@ async function assertReaches(client, endpoint) {
   assert.ok(await clientOf(endpoint).kv.get(key));
 }
 
-async function until(condition) {
-  while (!(await condition())) await sleep(20);
-}
+const START = `require("${TOP}/clients/node/target/src/testing.js").startNode()`;
+
+test("the kit refuses a variable of the shell or of a module", async (t) => {
+  const refusal = /env -u LOCKSTEP_ENDPOINTS/;
+  const env = { ...process.env, LOCKSTEP_ENDPOINTS: REAL };
+  await assert.rejects(run(process.execPath, ["-e", START], { env }), { stderr: refusal });
+  t.after(() => delete process.env.LOCKSTEP_ENDPOINTS);
+  process.env.LOCKSTEP_ENDPOINTS = REAL;
+  await assert.rejects(startNode(), refusal);
+});
 
 test("the variable names the node until it closes", async () => {
   const node = await startNode();
@@ -33,6 +39,7 @@ test("the variable names the node until it closes", async () => {
   // Vitest starts its workers like this, after globalSetup.
   const client = `new (require("${TOP}/clients/node/target/src/index.js").Lockstep)()`;
   await run(process.execPath, ["-e", `${client}.kv.put("worker", "1")`]);
+  await run(process.execPath, ["-e", `${START}.then((own) => own.close())`]);
   for (const key of ["child", "worker"]) assert.ok(await clientOf(node.endpoint).kv.get(key));
 
   let authorization;
@@ -46,48 +53,18 @@ test("the variable names the node until it closes", async () => {
   assert.equal(process.env.LOCKSTEP_AUTH_TOKEN, undefined);
 
   await node.close();
-  assert.equal(process.env.LOCKSTEP_ENDPOINTS, REAL);
+  assert.equal(process.env.LOCKSTEP_ENDPOINTS, undefined);
   assert.equal(process.env.LOCKSTEP_AUTH_TOKEN, "secret");
 });
 
-test("a value of the test stays, but a copy of the shell's does not count", async (t) => {
-  t.after(() => (process.env.LOCKSTEP_ENDPOINTS = REAL));
+test("an earlier client moves to the node, and a value of the test stays", async (t) => {
+  t.after(() => delete process.env.LOCKSTEP_ENDPOINTS);
+  const earlier = new Lockstep();
   const node = await startNode();
   t.after(node.close);
+  await assertReaches(earlier, node.endpoint);
   process.env.LOCKSTEP_ENDPOINTS = REAL;
-  await assertReaches(new Lockstep(), node.endpoint);
-  process.env.LOCKSTEP_ENDPOINTS = `${REAL}/`;
-  await assertReaches(new Lockstep(), node.endpoint);
-  const alias = REAL.replace("127.0.0.1", "localhost");
-  process.env.LOCKSTEP_ENDPOINTS = alias;
   await assertReaches(new Lockstep({ token: "" }), REAL);
   await node.close();
-  assert.equal(process.env.LOCKSTEP_ENDPOINTS, alias);
-});
-
-test("a holder and a waiter of the real cluster stay there until they are idle", async (t) => {
-  const [holder, waiter, observer] = [clientOf(), clientOf(), clientOf(REAL)];
-  let grant, release;
-  const released = new Promise((resolve) => (release = resolve));
-  t.after(() => release());
-  const holding = holder.withLock("run", { ttlMs: 30_000 }, (given) => ((grant = given), released));
-  await until(() => grant);
-  const waiting = waiter.withLock("run", { ttlMs: 600_000 }, ({ token }) => token);
-  await until(async () => (await observer.request("GET", "/v1/locks/run")).json().queue_length);
-
-  const node = await startNode();
-  t.after(node.close);
-  for (const client of [holder, waiter]) {
-    await assert.rejects(client.kv.put("key", "1"), { code: "not-the-test-node" });
-    await assert.rejects(client.withLock("other", assert.fail), { code: "not-the-test-node" });
-  }
-  let last = grant.remainingMs;
-  await until(() => {
-    grant.check();
-    return last < (last = grant.remainingMs); // Only a renewal raises it.
-  });
-  release();
-  await holding;
-  assert.ok((await waiting) > grant.token);
-  await assertReaches(holder, node.endpoint);
+  assert.equal(process.env.LOCKSTEP_ENDPOINTS, REAL);
 });

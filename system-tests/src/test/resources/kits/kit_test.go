@@ -1,10 +1,8 @@
-// KitsIT runs these tests while LOCKSTEP_ENDPOINTS names a second node.
+// KitsIT runs these tests while REAL names a second node.
 package service
 
 import (
-	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -12,7 +10,6 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
-	"time"
 
 	lockstep "lockstep.invalid/lockstep/clients/go"
 	"lockstep.invalid/lockstep/clients/go/locksteptest"
@@ -20,7 +17,7 @@ import (
 
 const endpoints = "LOCKSTEP_ENDPOINTS"
 
-var realCluster = os.Getenv(endpoints)
+var realCluster = os.Getenv("REAL")
 
 func check(t *testing.T, err error) {
 	t.Helper()
@@ -64,70 +61,48 @@ func TestVariableNamesTheNodeUntilTheTestEnds(t *testing.T) {
 			wantVariable(t, endpoints, locksteptest.Start(t).Endpoint)
 		})
 	})
-	wantVariable(t, endpoints, realCluster)
+	wantVariable(t, endpoints, "")
 }
 
 func TestValueOfTheTestStays(t *testing.T) {
-	t.Run("after the start", func(t *testing.T) {
-		locksteptest.Start(t)
-		t.Setenv(endpoints, strings.Replace(realCluster, "127.0.0.1", "localhost", 1))
-		wantSameCluster(t, connect(t), connect(t, lockstep.WithEndpoints(realCluster)))
-	})
-	t.Run("unless it is the shell's in another spelling", func(t *testing.T) {
-		node := locksteptest.Start(t)
-		t.Setenv(endpoints, realCluster+"/")
-		wantSameCluster(t, connect(t), node.Connect())
-	})
-	t.Run("before the start", func(t *testing.T) {
-		t.Setenv(endpoints, realCluster+"/")
-		node := locksteptest.Start(t)
-		wantVariable(t, endpoints, realCluster+"/")
-		wantSameCluster(t, connect(t), node.Connect())
-	})
-	wantVariable(t, endpoints, realCluster)
+	locksteptest.Start(t)
+	t.Setenv(endpoints, realCluster)
+	wantSameCluster(t, connect(t), connect(t, lockstep.WithEndpoints(realCluster)))
 }
 
-func TestHolderAndWaiterOfTheRealClusterKeepTheirPlaces(t *testing.T) {
-	holder, waiter := connect(t), connect(t)
-	observer := connect(t, lockstep.WithEndpoints(realCluster))
-	held, release, results := make(chan *lockstep.Grant), make(chan bool), make(chan error, 2)
-	go func() {
-		results <- holder.WithLock(t.Context(), "run", func(_ context.Context, grant *lockstep.Grant) error {
-			held <- grant
-			<-release
-			return nil
-		}, lockstep.TTL(30*time.Second))
-	}()
-	grant := <-held
-	go func() {
-		results <- waiter.WithLock(t.Context(), "run", func(context.Context, *lockstep.Grant) error { return nil }, lockstep.TTL(time.Hour))
-	}()
-	for queued := 0; queued == 0; time.Sleep(20 * time.Millisecond) {
-		response, err := observer.Do(t.Context(), lockstep.Request{Method: "GET", Path: "/v1/locks/run"})
-		check(t, err)
-		var lock struct {
-			Length int `json:"queue_length"`
-		}
-		check(t, response.Decode(&lock))
-		queued = lock.Length
+// TestChild is the test that inChild runs.
+func TestChild(t *testing.T) {
+	if value, isSet := os.LookupEnv("SET_BY_TEST"); isSet {
+		t.Setenv(endpoints, value)
 	}
+	node := locksteptest.Start(t)
+	wantSameCluster(t, connect(t, lockstep.WithEndpoints(os.Getenv(endpoints))), node.Connect())
+}
+
+func inChild(variables ...string) (string, error) {
+	child := exec.Command(os.Args[0], "-test.run=^TestChild$")
+	child.Env = append(os.Environ(), variables...)
+	output, err := child.CombinedOutput()
+	return string(output), err
+}
+
+func TestKitRefusesAnEarlierValue(t *testing.T) {
+	for _, variables := range [][]string{
+		{endpoints + "=" + realCluster},
+		{endpoints + "=" + realCluster, "SET_BY_TEST="},
+		{"SET_BY_TEST=" + realCluster},
+	} {
+		if output, err := inChild(variables...); err == nil || !strings.Contains(output, "env -u "+endpoints) {
+			t.Error(variables, output)
+		}
+	}
+}
+
+func TestKitOfAChildAcceptsTheValueOfItsParent(t *testing.T) {
 	locksteptest.Start(t)
-	_, err := holder.Put(t.Context(), "key", nil)
-	if refusal := new(lockstep.Error); !errors.As(err, &refusal) || refusal.Code != "not-the-test-node" {
-		t.Fatal(err)
+	if output, err := inChild(); err != nil {
+		t.Fatal(output)
 	}
-	// Only a renewal raises the remaining time.
-	for last := grant.Remaining(); ; time.Sleep(20 * time.Millisecond) {
-		remaining := grant.Remaining()
-		if remaining == 0 {
-			t.Fatal("the lock is lost")
-		} else if remaining > last {
-			break
-		}
-		last = remaining
-	}
-	close(release)
-	check(t, errors.Join(<-results, <-results))
 }
 
 // KitsIT runs it alone, with LOCKSTEP_AUTH_TOKEN=secret.

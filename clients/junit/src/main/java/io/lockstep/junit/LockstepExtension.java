@@ -28,8 +28,9 @@ import org.junit.platform.commons.support.AnnotationSupport;
  *
  * <p>All tests of a run share one node, which starts before the first of them. So give the keys and
  * locks of each test their own names, and do not close that node. With {@link EmptyLockstep}, each
- * test begins with an empty node. During the tests, {@link Lockstep#connect} reaches that node in
- * place of LOCKSTEP_ENDPOINTS, unless the test has stubbed that variable.
+ * test begins with an empty node. During the tests, {@link Lockstep#connect} reaches that node,
+ * unless the test has stubbed LOCKSTEP_ENDPOINTS. If that variable was set before, each class
+ * fails.
  *
  * <p>Each {@code Lockstep} parameter is a new client. The extension closes it after the test, or
  * after the class if a {@code BeforeAll} method or a constructor received it.
@@ -78,6 +79,7 @@ public final class LockstepExtension
   }
 
   private static Start start(ExtensionContext context) {
+    LockstepNode.refuseOtherCluster();
     return (Start)
         context
             .getRoot()

@@ -47,6 +47,9 @@ public final class LockstepNode implements AutoCloseable {
   private static final Set<String> INHERITED =
       Set.of("LOCKSTEP_CACHE", "LOCKSTEP_HEAP", "LOCKSTEP_JAVA_OPTS", "LOCKSTEP_LOG_LEVEL");
 
+  /** A value that appears after the first use of the kit is the stub of a test. */
+  private static final boolean HAD_OTHER_CLUSTER = namesOtherCluster(System.getenv());
+
   private final String stallThreshold = System.getProperty("lockstep.stallThreshold", "");
   private final Path directory;
   private final String endpoint;
@@ -114,10 +117,11 @@ public final class LockstepNode implements AutoCloseable {
    *
    * @param options more options of {@code lockstep node}, such as {@code --quota-mib=16}, but not
    *     those for its id, addresses, data directory or TLS
-   * @throws IllegalStateException if the server or its Java is missing, or if the node does not
-   *     become ready
+   * @throws IllegalStateException if LOCKSTEP_ENDPOINTS was set before the first use of the kit, if
+   *     the server or its Java is missing, or if the node does not become ready
    */
   public static LockstepNode start(String... options) {
+    refuseOtherCluster();
     Path launcher = Installation.launcher(System.getProperty("lockstep.home"), System.getenv());
     for (int attempt = 1; ; attempt++) {
       LockstepNode node;
@@ -138,6 +142,22 @@ public final class LockstepNode implements AutoCloseable {
         throw new IllegalStateException("the Lockstep node did not become ready. Its log:\n" + log);
       }
     }
+  }
+
+  /** A test could pass the value to a client, and so change the cluster that it names. */
+  static void refuseOtherCluster() {
+    if (HAD_OTHER_CLUSTER) {
+      throw new IllegalStateException(
+          "LOCKSTEP_ENDPOINTS was set before the test kit began, so a test could change that"
+              + " cluster. Run the tests without it, as in: env -u LOCKSTEP_ENDPOINTS mvn test");
+    }
+  }
+
+  /** The kit of a parent process lists the nodes to which it may have pointed the variable. */
+  private static boolean namesOtherCluster(Map<String, String> environment) {
+    String value = environment.getOrDefault("LOCKSTEP_ENDPOINTS", "").strip();
+    String testNodes = environment.getOrDefault("_LOCKSTEP_TEST_NODES", "");
+    return !value.isEmpty() && !List.of(testNodes.split(" ", -1)).contains(value);
   }
 
   /** Returns the URL for clients, such as {@code http://127.0.0.1:41234}. */

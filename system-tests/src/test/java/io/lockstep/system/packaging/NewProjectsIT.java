@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.client.Lockstep;
-import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.clients.java.ReferenceExamplesIT;
 import io.lockstep.system.clients.python.Python;
 import io.lockstep.system.harness.Http;
@@ -92,8 +90,7 @@ class NewProjectsIT {
     user.set("MAVEN_HOME", System.getProperty("lockstep.mavenHome"));
     user.set("MAVEN_OPTS", QUICK_JVM + " -Duser.home=" + home).set("OLD", Program.java17());
 
-    String output =
-        besideAnotherNode("\"$MAVEN_HOME/bin/mvn\" -B -f project test -Djvm=\"$OLD/bin/java\"");
+    String output = user.run("\"$MAVEN_HOME/bin/mvn\" -B -f project test -Djvm=\"$OLD/bin/java\"");
 
     assertTrue(output.contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0"), output);
     output.lines().filter(line -> line.contains("in BackupTest")).forEach(System.out::println);
@@ -121,21 +118,10 @@ class NewProjectsIT {
         """;
 
     user.set("PYTHON", Python.interpreter()).set("JAVA_HOME", JDK);
-    String output = besideAnotherNode(script);
+    String output = user.run(script);
 
     assertTrue(output.contains("3 passed"), output);
     System.out.println(output);
-  }
-
-  /** The node in LOCKSTEP_ENDPOINTS must get no write. */
-  private String besideAnotherNode(String script) throws Exception {
-    try (LockstepNode other = LockstepNode.start();
-        Lockstep client = other.connect()) {
-      long before = client.kv().put("before", "");
-      String output = user.set("LOCKSTEP_ENDPOINTS", other.endpoint()).run(script);
-      assertEquals(before + 1, client.kv().put("after", ""));
-      return output;
-    }
   }
 
   private void createProjectWithTheTestKit() throws Exception {

@@ -92,7 +92,7 @@ final class Call {
 
   Call(Api api, Request request) {
     Settings settings = api.settings();
-    settings.refuseDuringTest(request);
+    settings.refuseDuringTest();
     long timeout = (request.timeout == null ? settings.timeout() : request.timeout).toNanos();
     long total = timeout + request.wait.toNanos();
     this.api = api;

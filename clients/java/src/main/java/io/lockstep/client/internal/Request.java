@@ -181,14 +181,6 @@ public final class Request implements ApiRequest {
     return route().matches("POST /v3/kv/(put|txn|deleterange)");
   }
 
-  /** Returns whether it keeps or ends a lease, a grant or a place in a queue. */
-  boolean servesGrant() {
-    return purpose != Sockets.Purpose.CALL
-        || hasParameter("ticket")
-        || route().matches("POST /v1/leases/.*:renew")
-        || (route().startsWith("GET /v1/watch/") && hasParameter("lease"));
-  }
-
   /** Returns whether a follower would forward the request to the leader. */
   boolean needsLeader() {
     return logged || (retry != Retry.READ && !method.equals("GET"));

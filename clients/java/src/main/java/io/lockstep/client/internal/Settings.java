@@ -372,9 +372,9 @@ public record Settings(
     return scheme + "://" + uri.getRawAuthority();
   }
 
-  /** Keeps a test away from the cluster of the developer's shell. */
-  void refuseDuringTest(Request request) {
-    if (isAmbient && TestKit.nodeOfCaller() != null && !request.servesGrant()) {
+  /** Keeps a test away from the cluster of {@code lockstep up}. */
+  void refuseDuringTest() {
+    if (isAmbient && TestKit.nodeOfCaller() != null) {
       String message =
           "This client took its endpoints from the environment before the test node existed."
               + " Create it inside the test, or give it the endpoint of LockstepFaults.";

@@ -200,32 +200,32 @@ class GoAndNodeIT {
   }
 
   @Test
-  void newGoProjectRunsTheManualsTestsAndLeavesTheOtherNodeAlone() throws Exception {
+  void newGoProjectRunsTheManualsTests() throws Exception {
     copyFirstExample("how-to/test-your-service.md", "go", "backup_test.go");
     String script =
         """
-    cd project && go mod init example
-    module=$(go -C "$TOP/clients/go" list -m)
-    go mod edit -require "$module@v0.0.0" -replace "$module=$TOP/clients/go"
-    cat >> backup_test.go <<< 'var early, _ = lockstep.New()
-      func TestEarlyClientFails(t *testing.T) {
-        locksteptest.Start(t)
-        _, err := early.Put(t.Context(), "backup/last", nil)
-        if err.(*lockstep.Error).Code != "not-the-test-node" { t.Fatal(err) }
-      }'
-    """;
+        cd project && go mod init example
+        module=$(go -C "$TOP/clients/go" list -m)
+        go mod edit -require "$module@v0.0.0" -replace "$module=$TOP/clients/go"
+        cat >> backup_test.go <<< 'var early, _ = lockstep.New()
+          func TestEarlyClientFails(t *testing.T) {
+            locksteptest.Start(t)
+            _, err := early.Put(t.Context(), "backup/last", nil)
+            if err.(*lockstep.Error).Code != "not-the-test-node" { t.Fatal(err) }
+          }'
+        """;
     runTestsOfKit(Go.OLDEST.shell(folder), script, "go test -race -count=1");
   }
 
   @Test
-  void newNodeProjectRunsTheManualsTestsAndLeavesTheOtherNodeAlone() throws Exception {
+  void newNodeProjectRunsTheManualsTests() throws Exception {
     copyFirstExample("how-to/test-your-service.md", "js", "backup.test.mjs");
     String script =
         """
-    "$TOP/packaging/pack-node" .
-    cd project && echo '{}' > package.json
-    npm install --offline --no-audit --no-update-notifier ../lockstep-client-*.tgz
-    """;
+        "$TOP/packaging/pack-node" .
+        cd project && echo '{}' > package.json
+        npm install --offline --no-audit --no-update-notifier ../lockstep-client-*.tgz
+        """;
     runTestsOfKit(NodeJs.OLDEST.shell(folder), script, "node --test backup.test.mjs");
   }
 
@@ -234,19 +234,11 @@ class GoAndNodeIT {
     Path data = Files.createDirectory(folder.resolve("data"));
     String script =
         """
-    LOCKSTEP_HOME=$TOP %1$s
-    LOCKSTEP_JAR=$(ls -t "$TOP"/server-jar/target/lockstep-server-*[0-9].jar | head -n 1) %1$s
-    """
+        LOCKSTEP_HOME=$TOP %1$s
+        LOCKSTEP_JAR=$(ls -t "$TOP"/server-jar/target/lockstep-server-*[0-9].jar | head -n 1) %1$s
+        """
             .formatted(tests);
-    try (LockstepNode other = LockstepNode.start();
-        Lockstep reader = other.connect()) {
-      long before = reader.kv().put("before", "");
-      shell
-          .with(
-              "LOCKSTEP_ENDPOINTS=" + other.endpoint(), "JDK_JAVA_OPTIONS=-Djava.io.tmpdir=" + data)
-          .run(setUp + script);
-      assertEquals(before + 1, reader.kv().put("after", ""));
-    }
+    shell.with("JDK_JAVA_OPTIONS=-Djava.io.tmpdir=" + data).run(setUp + script);
     Program.until(
         "the end of the nodes",
         () -> data.toFile().list((_, name) -> name.startsWith("lockstep-node")).length == 0);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the test kits of Go and Node while LOCKSTEP_ENDPOINTS names another node. */
+/** Runs the test kits of Go and Node beside another node. */
 class KitsIT {
   private static LockstepNode real;
 
@@ -36,7 +36,7 @@ class KitsIT {
         LOCKSTEP_AUTH_TOKEN=secret go test -race -v -count=1 -run TestToken
         """;
     String output = run(Go.OLDEST.shell(folder), script);
-    assertTrue(output.matches("(?s).*PASS: TestHolder.*PASS: TestToken.*"), output);
+    assertTrue(output.matches("(?s).*PASS: TestKitRefuses.*PASS: TestToken.*"), output);
   }
 
   @Test
@@ -52,7 +52,7 @@ class KitsIT {
             "TESTS=" + Shell.TOP.resolve("system-tests/src/test/resources/kits"),
             "LOCKSTEP_JAR=",
             "LOCKSTEP_HOME=" + Shell.TOP,
-            "LOCKSTEP_ENDPOINTS=" + real.endpoint())
+            "REAL=" + real.endpoint())
         .run(script);
   }
 }

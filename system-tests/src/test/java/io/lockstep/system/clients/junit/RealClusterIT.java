@@ -1,11 +1,9 @@
 package io.lockstep.system.clients.junit;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import io.lockstep.junit.AutoConfigureLockstep;
@@ -27,14 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -83,9 +81,18 @@ class RealClusterIT {
     run(folder.toString(), "1 passed, 1 skipped", "Skipped", "WithoutServer");
   }
 
-  @Test
-  void holderAndWaiterOfTheRealClusterKeepTheirPlaces() throws Exception {
-    run(HOME, "1 passed, 0 skipped", "Holding");
+  @ParameterizedTest
+  @ValueSource(strings = {"Deleting", "SharedContext"})
+  void kitFailsAtOnceIfTheShellHasTheVariable(String test) throws Exception {
+    try (Lockstep client = real.connect()) {
+      client.kv().put("kept", "1");
+
+      String output = output(HOME, /* testNodes= */ "", test);
+
+      assertTrue(output.contains("0 passed, 0 skipped, 1 failed"), output);
+      assertTrue(output.contains("env -u " + VARIABLE), output);
+      assertTrue(client.kv().get("kept").isPresent());
+    }
   }
 
   @Test
@@ -93,13 +100,20 @@ class RealClusterIT {
     run(HOME, "1 passed, 0 skipped", "SharedContext");
   }
 
+  /** The variable names the second node, as under the kit of a parent process. */
   private void run(String home, String result, String... classes) throws Exception {
+    String output = output(home, /* testNodes= */ real.endpoint(), classes);
+    assertTrue(output.contains(result + ", 0 failed"), output);
+  }
+
+  private String output(String home, String testNodes, String... classes) throws Exception {
     List<String> arguments =
         List.of(
             "-uLOCKSTEP_CERTS",
             "-uLOCKSTEP_AUTH_TOKEN",
             "-uLOCKSTEP_AUTH_TOKEN_FILE",
             "LOCKSTEP_ENDPOINTS=" + real.endpoint(),
+            "_LOCKSTEP_TEST_NODES=" + testNodes,
             "CLASSPATH=" + System.getProperty("java.class.path"),
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
@@ -109,7 +123,7 @@ class RealClusterIT {
             RealClusterIT.class.getName(),
             String.join(",", classes));
     try (Program tests = new Program(folder, Path.of("/usr/bin/env"), arguments)) {
-      assertTrue(tests.ok().contains(result + ", 0 failed"), tests.log());
+      return tests.ok();
     }
   }
 
@@ -144,10 +158,6 @@ class RealClusterIT {
     try (Lockstep reader = Lockstep.builder().endpoints(endpoint).build()) {
       assertTrue(reader.kv().get(key).isPresent(), "the client uses another cluster");
     }
-  }
-
-  private static void assertRefused(Runnable call) {
-    assertEquals("not-the-test-node", assertThrows(LockstepException.class, call::run).code());
   }
 
   @ExtendWith(LockstepExtension.class)
@@ -258,43 +268,19 @@ class RealClusterIT {
     }
   }
 
-  static class Holding {
-    private static final Lockstep HOLDER = Lockstep.connect();
-    private static final Lockstep WAITER = Lockstep.connect();
-
-    private static Grant grant;
-    private static CompletableFuture<Grant> waiting;
-
-    @BeforeAll
-    static void takeTheLockOfTheRun() throws InterruptedException {
-      grant = HOLDER.lock("run").ttl(Duration.ofSeconds(30)).acquire(Program.BOUND);
-      waiting = WAITER.lock("run").ttl(Duration.ofHours(1)).acquireAsync(Program.BOUND);
-      Program.until("the waiter", () -> HOLDER.lock("run").status().queueLength() == 1);
-    }
-
-    @Nested
-    @ExtendWith(LockstepExtension.class)
-    class Inner {
-      @Test
-      void onlyOtherRequestsFail() {
-        assertRefused(() -> HOLDER.kv().put("key", "1"));
-        assertRefused(() -> WAITER.lock("other").tryAcquire());
-        var last = new AtomicReference<>(grant.remaining());
-        Program.until(
-            "a renewal",
-            () -> {
-              assertTrue(grant.isHeld());
-              return last.getAndSet(grant.remaining()).compareTo(last.get()) < 0;
-            });
-        grant.close();
-        waiting.join().close();
+  @ExtendWith(LockstepExtension.class)
+  static class Deleting {
+    @Test
+    void passesTheVariableToAClient() {
+      try (Lockstep client = Lockstep.builder().endpoints(REAL).build()) {
+        client.kv().delete("kept");
       }
     }
   }
 
   /** Makes the calls of Spring's extension itself, because that extension needs JUnit 6. */
   static class SharedContext {
-    @SpringBootTest(classes = LockstepAutoConfiguration.class)
+    @SpringBootTest(classes = LockstepAutoConfiguration.class, properties = "lockstep.lock-prefix=")
     @AutoConfigureLockstep
     static class First {
       @Autowired LockstepNode node;
