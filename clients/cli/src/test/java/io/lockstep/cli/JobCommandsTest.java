@@ -77,7 +77,7 @@ class JobCommandsTest {
         node.run(0, "jobs", page(PLAIN, SCHEDULED, PAUSED)),
         "REFUSED RESULT SCHEDULE NEXT DUE MISSED PAUSED UNTIL\n",
         "0 success - - - -\n",
-        "report running, overrunning, late ",
+        "report running, overrunning, late, conflicting ",
         "0 3 * * * in Europe/Berlin 2027-03-30T03:00:00+02:00 2027-03-29T03:00:00+02:00 +1 -\n",
         "quiet running, paused ",
         " - 2027-04-1",
@@ -107,7 +107,8 @@ class JobCommandsTest {
   void pipeKeepsTheOrderOfTheNamesAndProblemsOmitsTheOtherJobs() {
     String page = page(PLAIN, PAUSED, CONFLICTING);
 
-    assertHas(node.run(0, "jobs", page), "PAUSED UNTIL\nplain ok ");
+    assertHas(node.run(0, "jobs", page), "PAUSED UNTIL\nplain ok ", "\nsplit conflicting ");
+    assertHas(node.run(0, "jobs show split", CONFLICTING), "State: conflicting.");
     assertHas(node.run(0, "jobs --problems", page), "MISSED\nsplit conflicting ");
     node.run(0, "jobs --problems -o json", page);
     assertEquals(1, Json.parse(node.output).list("items").size());

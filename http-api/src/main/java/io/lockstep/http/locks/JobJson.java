@@ -45,6 +45,7 @@ final class JobJson {
         .field("late", problems.contains(LockProblem.LATE))
         .field("failing", problems.contains(LockProblem.FAILING))
         .field("overrunning", problems.contains(LockProblem.OVERRUNNING))
+        .field("conflicting", problems.contains(LockProblem.CONFLICTING))
         .field("paused", health.isPaused());
     if (health.isPaused() && job.pausedUntilMillis() < Command.PauseJob.NO_END) {
       json.field("paused_until", Times.text(job.pausedUntilMillis()));
@@ -122,6 +123,8 @@ final class JobJson {
       return "failing";
     } else if (problems.contains(LockProblem.LATE)) {
       return "late";
+    } else if (problems.contains(LockProblem.CONFLICTING)) {
+      return "conflicting";
     }
     return run != null && run.result().isKnown() ? "ok" : "unknown";
   }

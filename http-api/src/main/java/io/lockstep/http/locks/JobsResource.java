@@ -90,7 +90,8 @@ public final class JobsResource {
       json.field("next", PageCursor.of(last));
     }
     json.field("recording", true);
-    json.field("full", isFull(view, exchange.identity().user())).field("now", Times.text(now));
+    json.field("full", view.jobs().hasOmitted(now) || isFull(view, exchange.identity().user()));
+    json.field("now", Times.text(now));
     exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
   }
 

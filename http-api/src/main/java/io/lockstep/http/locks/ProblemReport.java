@@ -64,7 +64,7 @@ final class ProblemReport {
                 STEP_JOBS,
                 view.jobs().jobs().cursor()::nextValue,
                 job -> addIfUnwell(job, wallMillis),
-                () -> answer(deadlocks.isComplete()));
+                () -> answer(deadlocks.isComplete(), wallMillis));
     deadlocks.lasting().stream().filter(view.waiters()::isIntact).forEach(this::addDeadlock);
     scan(
         STEP_ITEMS,
@@ -233,13 +233,14 @@ final class ProblemReport {
     }
   }
 
-  private void answer(boolean isComplete) {
+  private void answer(boolean isComplete, long wallMillis) {
     JsonWriter json = exchange.json().begin().name("items").beginArray();
     for (Item item : items) {
       json.begin().field("problem", item.problem().text()).field("kind", item.kind().text());
       json.key("name", item.name()).field("text", item.text()).end();
     }
     json.endArray().field("more", more).field("complete", isComplete);
+    json.field("jobs_omitted", view.jobs().hasOmitted(wallMillis));
     exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
   }
 }

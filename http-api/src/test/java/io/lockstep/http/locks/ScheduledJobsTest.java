@@ -189,6 +189,8 @@ class ScheduledJobsTest {
     assertEquals(List.of(), problems());
     claim(409, schedule("0 2 * * *"));
     assertEquals(List.of("conflicting"), problems());
+    assertEquals("conflicting", job().get("state").asText());
+    assertTrue(job().get("conflicting").asBoolean());
     assertEquals("0 3 * * *", job().at("/other_schedule/cron").asText());
     at("2027-01-06T02:00+01:00");
     succeed(schedule("0 2 * * *"));
@@ -295,12 +297,13 @@ class ScheduledJobsTest {
       release("file" + i / 2, acquire("file" + i / 2, "", JOB));
     }
     assertEquals("failing", job().get("state").asText());
-    assertEquals(0, node.coordinator.view().jobs().omittedMillis());
+    assertFalse(http.get("/v1/lock-reports/problems").json().get("jobs_omitted").asBoolean());
     for (int i = 0; i < 60; i++) {
       release("broken" + i, acquire("broken" + i, "", JOB), FAILED);
     }
     assertEquals(200, http.get("/v1/jobs/broken59").status());
-    assertTrue(node.coordinator.view().jobs().omittedMillis() > 0);
+    assertTrue(http.get("/v1/jobs").json().get("full").asBoolean(), "the list lacks a failure");
+    assertTrue(http.get("/v1/lock-reports/problems").json().get("jobs_omitted").asBoolean());
   }
 
   @Test

@@ -25,7 +25,6 @@ final class JobMeters {
   static final int NAMED_MAX = 100;
 
   private static final int NAME_CHARS_MAX = 200;
-  private static final long OMISSION_MILLIS = 86_400_000;
 
   private final MultiGauge problems;
   private final LockSeries<Tags> series;
@@ -70,8 +69,7 @@ final class JobMeters {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
     counts.forEach((tags, count) -> rows.add(MultiGauge.Row.of(tags, count)));
     problems.register(rows, true);
-    long omitted = view.jobs().omittedMillis();
-    hasOmitted = omitted > 0 && Math.abs(now - omitted) < OMISSION_MILLIS;
+    hasOmitted = view.jobs().hasOmitted(now);
   }
 
   private static String shortened(String name) {

@@ -32,6 +32,8 @@ public record JobTable(
   /** The largest job takes about a twelfth of this. */
   private static final long QUOTA_BYTES_PER_JOB = 512 << 10;
 
+  private static final long OMISSION_MILLIS = 86_400_000;
+
   private static final int JOBS_MIN = 64;
   private static final int JOBS_MAX = 4_096;
 
@@ -97,6 +99,11 @@ public record JobTable(
 
   public JobTable omittedAt(long millis) {
     return new JobTable(jobs, byUser, idle, millis);
+  }
+
+  /** Whether the table has had no room for a job within a day of {@code now}. */
+  public boolean hasOmitted(long now) {
+    return omittedMillis > 0 && Math.abs(now - omittedMillis) < OMISSION_MILLIS;
   }
 
   public long digest() {

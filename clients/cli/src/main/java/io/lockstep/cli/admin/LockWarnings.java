@@ -39,6 +39,12 @@ public final class LockWarnings {
       warnings.add(
           "The search for deadlocks has stopped at its limit, so it may have missed some.");
     }
+    if (kind == null && name == null && report.flag("jobs_omitted")) {
+      warnings.add(
+          "In the last day, the cluster has had no room to record a job, so it cannot report that"
+              + " job's problems. Use 'lockstep jobs forget' for retired jobs, or raise the"
+              + " quota.");
+    }
     if (report.flag("more")) {
       warnings.add("Further locks may have problems. Check again when these are solved.");
     }

@@ -77,7 +77,7 @@ public final class JobCommands {
               page.put("items", jobs),
               output().isTerminal()
                   ? JobOutput.fitted(jobs, times, invocation().columns())
-                  : JobOutput.list(jobs, times, onlyProblems));
+                  : JobOutput.list(jobs, times));
       output().flush();
       jobs.forEach(job -> JobOutput.warning(job).ifPresent(output()::warn));
       if (page.flag("full")) {
@@ -124,7 +124,7 @@ public final class JobCommands {
       Json job = api().call(consistency.addTo(ApiRequest.get(path()).query("kind", kind))).json();
       Times times = Times.of(invocation());
       if (!output().isJson()) {
-        JobOutput.summary(job, times, output().isTerminal()).forEach(output()::line);
+        JobOutput.summary(job, times).forEach(output()::line);
       }
       output().result(job, JobOutput.runs(job.list("runs"), times));
       output().flush();

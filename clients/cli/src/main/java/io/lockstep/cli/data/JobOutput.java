@@ -38,14 +38,14 @@ final class JobOutput {
   private JobOutput() {}
 
   /** All columns, in the order that scripts expect. */
-  static Table list(List<Json> jobs, Times times, boolean namesProblems) {
-    return table(jobs, jobColumns(times, namesProblems));
+  static Table list(List<Json> jobs, Times times) {
+    return table(jobs, jobColumns(times));
   }
 
   /** The jobs with problems first, and the columns that have a value and fit. */
   static Table fitted(List<Json> jobs, Times times, int width) {
     List<Json> rows = jobs.stream().sorted(Comparator.comparing(job -> !hasProblem(job))).toList();
-    List<Column> all = jobColumns(times, true);
+    List<Column> all = jobColumns(times);
     List<String> chosen = new ArrayList<>(List.of("NAME", "STATE"));
     Supplier<Table> table =
         () -> table(rows, all.stream().filter(c -> chosen.contains(c.heading)).toList());
@@ -71,10 +71,10 @@ final class JobOutput {
         .toList();
   }
 
-  private static List<Column> jobColumns(Times times, boolean namesProblems) {
+  private static List<Column> jobColumns(Times times) {
     return List.of(
         new Column("NAME", job -> Fields.bytes(job, "name")),
-        new Column("STATE", job -> state(job, namesProblems)),
+        new Column("STATE", job -> state(job)),
         new Column("EVERY", job -> Fields.duration(job, "every_ms")),
         new Column("LAST SUCCESS", job -> lastSuccess(job, times)),
         new Column("DURATION", job -> Fields.duration(job.get("run"), "duration_ms")),
@@ -113,10 +113,9 @@ final class JobOutput {
   }
 
   /** The lines above the runs of one job. */
-  static List<String> summary(Json job, Times times, boolean namesProblems) {
+  static List<String> summary(Json job, Times times) {
     List<String> lines = new ArrayList<>();
-    lines.add(
-        "State: " + state(job, namesProblems) + ". Last success: " + lastSuccess(job, times) + ".");
+    lines.add("State: " + state(job) + ". Last success: " + lastSuccess(job, times) + ".");
     if (job.has("paused_until")) {
       lines.add("Paused until " + Fields.time(job, "paused_until", times) + ".");
     }
@@ -158,15 +157,13 @@ final class JobOutput {
                 schedule(job, "other_schedule")));
   }
 
-  /** Without {@code namesProblems}, it has only the words that scripts know. */
-  private static String state(Json job, boolean namesProblems) {
+  private static String state(Json job) {
     List<String> words = new ArrayList<>(List.of(job.text("state")));
-    if (namesProblems && hasProblem(job)) {
+    if (hasProblem(job)) {
       words.remove("ok");
       words.addAll(problems(job));
     }
-    return Stream.concat(
-            words.stream(), Stream.of("overrunning", "late", "paused").filter(job::flag))
+    return Stream.concat(words.stream(), Stream.of("paused").filter(job::flag))
         .distinct()
         .collect(Collectors.joining(", "));
   }

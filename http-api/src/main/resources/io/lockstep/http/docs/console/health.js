@@ -156,6 +156,12 @@ function jobs({ items, more }) {
   }];
 }
 
+const omittedJobs = (report) => (report.jobs_omitted ? [{
+  tone: "warn",
+  text: "In the last day, the cluster has had no room to record a job",
+  detail: html`It reports no problem of that job. <a href=${link("jobs")}>Forget retired jobs</a>, or raise the quota.`,
+}] : []);
+
 /** The findings about the session, the quotas and the problems of locks and jobs, the worst first. */
 export function findings(session, quotas, problems) {
   const { problem, cluster, checks, node = "The node" } = session;
@@ -174,7 +180,7 @@ export function findings(session, quotas, problems) {
       .map((check) => ({ tone: "bad", text: `${node} fails its ${check.name} check`, detail: sentence(check.detail) })),
     ...(cluster ? [...predecessors(cluster), ...space(cluster)] : []),
     ...(quotas ? teams(quotas) : []),
-    ...(problems ? [...deadlocks(problems), ...jobs(problems)] : []),
+    ...(problems ? [...deadlocks(problems), ...jobs(problems), ...omittedJobs(problems)] : []),
   ];
   return ["bad", "warn", "good"].flatMap((tone) => all.filter((finding) => finding.tone === tone));
 }

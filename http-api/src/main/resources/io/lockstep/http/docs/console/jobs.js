@@ -33,8 +33,7 @@ function reasons(job) {
 }
 
 function State({ job }) {
-  const problems = [job.overrunning && "overrunning", job.failing && "failing", job.late && "late", job.other_schedule && "conflicting"].filter(Boolean);
-  const states = new Set([...(job.problem && job.state === "ok" ? [] : [job.state]), ...problems]);
+  const states = new Set([job.state, ...["overrunning", "failing", "late", "conflicting"].filter((problem) => job[problem])]);
   return html`
     ${[...states].map((state) => html`<${Badge} tone=${TONES[state]}>${state}<//>${" "}`)}
     <small>${visible(reasons(job))}</small>`;
