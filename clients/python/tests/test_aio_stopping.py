@@ -202,6 +202,6 @@ class StoppingTest(AioTestCase):
         with self.assert_logged(f"{self.name}/1.* its work goes on"):
             run = asyncio.create_task(group.run(task))
             await until(lambda: steps)
-            await group.resize(1)
+            await group.resize(1, keep_tasks=True)
             await until(lambda: "ended" in steps)
             await self.cancel(run)

@@ -145,7 +145,7 @@ class TaskThatGoesOnTest(LeasesTestCase):
     def test_task_that_delays_a_move_for_a_ttl_is_logged_once(self):
         group, (_, shard) = self.start(2)
         with self.assert_logged() as lines:
-            group.resize(1)
+            group.resize(1, keep_tasks=True)
             wait_until(shard.stop.is_set)
             for _ in range(6):
                 self.jumped += 0.4 * TTL

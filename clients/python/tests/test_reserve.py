@@ -259,7 +259,7 @@ class ThreadsTest(ReserveTestCase):
                 start_task.side_effect = lambda _, task: threading.Thread(target=task).start()
                 first._timer.lose("a test")
                 again = [shards.get(timeout=BOUND), shards.get(timeout=BOUND)]
-                group.resize(1)
+                group.resize(1, keep_tasks=True)
                 wait_until(lambda: any(shard.state is GrantState.RELEASED for shard in again))
         run.result()
 

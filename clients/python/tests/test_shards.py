@@ -40,6 +40,17 @@ class ShardsTest(LeasesTestCase):
         shards = [self.started.get(timeout=BOUND) for _ in range(count)]
         return sorted(shards, key=lambda shard: shard.number)
 
+    def test_resize_gives_the_new_count_only_to_the_tasks_after_it(self) -> None:
+        self.may_return.clear()
+        self.start(2)
+        old = self.take(2)
+        self.group.resize(3)
+        wait_until(lambda: all(shard.stop.is_set() for shard in old))
+        self.assertEqual([2, 2], [shard.count for shard in old])
+        self.assertTrue(self.started.empty())
+        self.may_return.set()
+        self.assertEqual([(0, 3), (1, 3), (2, 3)], [(s.number, s.count) for s in self.take(3)])
+
     def test_moving_shard_guards_writes_until_its_task_returns(self) -> None:
         self.may_return.clear()
         self.start(2, worker="a")
@@ -68,7 +79,7 @@ class ShardsTest(LeasesTestCase):
         run = self.start(1, worker="ö", weight=3, maximum=2, grace=60)
         (first,) = self.take(1)
         self.ls.kv.put(self.name, "", if_held=first)
-        group.resize(3)
+        group.resize(3, keep_tasks=True)
         self.take(1)
         self.assertEqual(3, first.count)
         status = group.status()
@@ -120,7 +131,7 @@ class ShardsTest(LeasesTestCase):
         (last,) = history.entries
         self.assertEqual(("acquired", "a", (0, 1)), (last.type, last.worker, last.shards))
         self.assertEqual((first.token, True), (last.token, history.more))
-        self.group.resize(1)
+        self.group.resize(1, keep_tasks=True)
         resized = self.group.history(since=last.revision).entries[0]
         self.assertEqual(("resized", 1, None), (resized.type, resized.count, resized.worker))
 
@@ -128,7 +139,7 @@ class ShardsTest(LeasesTestCase):
         self.may_return.clear()
         self.start(2)
         _, shard = self.take(2)
-        self.group.resize(1)
+        self.group.resize(1, keep_tasks=True)
         self.assertTrue(shard.stop.wait(BOUND))
         wait_until(lambda: self.ls.signed_grant(shard))
         claims = self.ls.signed_grant(shard).split(".")[1]
@@ -155,7 +166,7 @@ class ShardsTest(LeasesTestCase):
     def test_worker_joins_a_resized_group_again_after_a_loss(self) -> None:
         self.start(1)
         (first,) = self.take(1)
-        self.group.resize(2)
+        self.group.resize(2, keep_tasks=True)
         self.take(1)
         send("DELETE", f"/v1/leases/{first.lease_id}")
         self.assertGreater(self.take(2)[0].token, first.token)
@@ -165,7 +176,7 @@ class ShardsTest(LeasesTestCase):
         self.may_return.clear()
         self.start(1)
         self.take(1)
-        self.group.resize(2)
+        self.group.resize(2, keep_tasks=True)
         send("DELETE", f"/v1/leases/{self.take(1)[0].lease_id}")
         self.group.delete()
         self.may_return.set()

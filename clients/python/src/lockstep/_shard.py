@@ -35,7 +35,7 @@ class Shard(Guard):
 
     @property
     def count(self) -> int:
-        """The present number of shards in the group. A resize changes it while the task runs."""
+        """The number of shards. Only a resize with `keep_tasks` changes it while the task runs."""
         return self._assignment.count
 
     @property

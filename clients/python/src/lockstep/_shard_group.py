@@ -115,9 +115,16 @@ class ShardGroup:
         """Lets draining workers take their share again."""
         self._drain(worker, *more_workers).send(undo=True)
 
-    def resize(self, count: int) -> None:
-        """Changes the number of shards. Running workers follow; new ones give it or no count."""
-        body = {"count": _in_range("count", count, _COUNT_MAX)}
+    def resize(self, count: int, *, keep_tasks: bool = False) -> None:
+        """Changes the number of shards. New workers give it or no count.
+
+        All tasks stop, and start again with the new count when the last one has stopped. This call
+        does not wait for that. With `keep_tasks`, only the tasks stop whose shards end or move. Use
+        that only for work that does not depend on the count.
+        """
+        body: Json = {"count": _in_range("count", count, _COUNT_MAX)}
+        if keep_tasks:
+            body["keep_tasks"] = True
         self._call(Request("POST", f"{self._target.path()}:resize", body=body))
 
     def remove_worker(self, worker: str) -> None:

@@ -80,6 +80,26 @@ class ConsoleTest extends ConsoleTestBase {
   }
 
   @Test
+  void forcedReleaseSparesTheOtherHoldersOfTheToken() throws IOException {
+    JsonNode writer = post("/v1/locks/read:acquire", "{'ttl':'1h'}");
+    for (String owner : List.of("ann", "bob")) {
+      post("/v1/locks/read:acquire", "{'mode':'shared','owner':'" + owner + "'," + QUEUED + "}");
+    }
+    post("/v1/locks/read:release", "{'token':" + writer.get("token") + "}");
+    open("locks/read");
+    page.awaitText("[aria-label=Holders]", "ann", "bob");
+
+    page.check("[aria-label=Holders] tbody tr:first-child button");
+    page.fill("dialog input", "hangs");
+    page.awaitText("dialog", "ann loses the lock", "The other holders keep the lock", "--lease");
+    page.confirm("Release by force");
+
+    page.awaitText("[aria-label='Last holders']", "ann", "forced hangs");
+    assertEquals(
+        List.of("bob"), http.get("/v1/locks/read").json().get("holders").findValuesAsText("owner"));
+  }
+
+  @Test
   void groupShowsItsShardsLiveAndIsResizedEmptiedAndDeleted() throws IOException {
     String join = "/v1/shards/eu/orders:join";
     JsonNode first = post(join, "{'count':6,'worker':'w1','ttl':'1h','max':4,'grace':'1h'}");
@@ -110,9 +130,14 @@ class ConsoleTest extends ConsoleTestBase {
     page.click("Resize");
     page.fill("dialog input", "10,000");
     page.awaitText("dialog", "lockstep shards resize eu/orders 10000" + endpoints());
-    page.awaitText("dialog", "hash % count");
+    page.awaitText("dialog", "All tasks stop");
     page.confirm("Resize");
-    page.await("document.querySelectorAll('.shard-grid .owned').length === 10000");
+    page.awaitText("main .title", "resizing from 6", "6 moving");
+    page.click("Resize");
+    page.check("dialog input[type=checkbox]");
+    page.awaitText("dialog", "hash % count", "resize eu/orders 10000 --keep-tasks");
+    page.confirm("Resize");
+    page.await("document.querySelectorAll('.shard-grid .owned').length === 9994");
     assertFits("shards/eu/orders");
     page.fill("main input", "9999");
     page.awaitText("#shard-details", "Shard 9999 is owned by " + MARKUP);

@@ -64,7 +64,8 @@ final class ShardWorkload {
             case 3 ->
                 new Command.DrainWorkers(
                     GROUP, workers.stream().map(one -> one.name).toList(), true);
-            default -> new Command.ResizeGroup(GROUP, 1 + chance.below(COUNT_MAX));
+            default ->
+                new Command.ResizeGroup(GROUP, 1 + chance.below(COUNT_MAX), chance.below(2) == 0);
           };
       calls.otherNode();
       calls.submit(null, command, _ -> {});

@@ -11,10 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.AmbiguousToken;
 import io.lockstep.kv.command.Failure.GrantLost;
 import io.lockstep.kv.command.Failure.LeaseEnded;
@@ -26,6 +28,7 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
 import io.lockstep.kv.command.LeaseSource.ExistingLease;
 import io.lockstep.kv.command.LeaseSource.OwnLease;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
@@ -240,5 +243,38 @@ class ContractForceTest {
     assertEquals(new NotHolder(null), force(0));
     cluster.apply(release("l", cluster.lock("l", leaseA).token()));
     assertEquals(new NotHolder(null), force(0));
+  }
+
+  /** Grants the lock to both leases in one revision, and returns their token. */
+  private long shareOneToken(int level) {
+    cluster.apply(new Command.RaiseLevel(level));
+    long writer = cluster.lock("l", cluster.lease(60_000)).token();
+    cluster.apply(LockQueued.class, sharedRequest(leaseA));
+    cluster.apply(LockQueued.class, sharedRequest(leaseB));
+    cluster.apply(release("l", writer));
+    return cluster.holderToken("l");
+  }
+
+  private Result force(long token, LeaseId lease) {
+    return cluster.apply(new LockForce(LockName.lock(b("l")), token, lease, "stuck"));
+  }
+
+  @Test
+  void leaseSelectsOneOfTheHoldersOfAToken() {
+    long token = shareOneToken(Level.TENTH);
+
+    assertEquals(new AmbiguousToken(token), force(token));
+    assertInstanceOf(NotHolder.class, force(token + 1, leaseA));
+    assertEquals(new LockForced(LockName.lock(b("l")), token, 1), force(0, leaseA));
+    assertInstanceOf(NotHolder.class, force(token, leaseA), "a repetition spares the other holder");
+    assertEquals(leaseB, cluster.view().lock(b("l"), 1).holder().lease());
+  }
+
+  @Test
+  void ninthLevelRefusesALeaseAndEndsAllHoldersOfAToken() {
+    long token = shareOneToken(Level.NINTH);
+
+    assertEquals(new Failure.LevelTooLow(Level.TENTH), force(token, leaseA));
+    assertEquals(new LockForced(LockName.lock(b("l")), token, 2), force(token));
   }
 }

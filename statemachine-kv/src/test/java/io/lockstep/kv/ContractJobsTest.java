@@ -116,7 +116,7 @@ class ContractJobsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"8, NameNotFound", "9, QuotaReached"})
+  @CsvSource({"8, NameNotFound", "9, QuotaReached", "10, QuotaReached"})
   void pauseCountsAgainstTheStoredAnswersOfItsUserFromLevelNineOn(int level, String result) {
     TestMachine machine = atLevel(level);
     new LeaseUsers(machine).user("ann", List.of());

@@ -161,13 +161,13 @@ class ContractShardsTest {
   void shardAboveALoweredCountKeepsItsOwnerAlsoIfTheCountRisesAgain() {
     start(4, DEFAULT, "a", "b");
     long token = group.token(3);
-    group.resize(2);
+    group.resizeKeepingTasks(2);
     assertEquals(new Failure.CountDiffers(4, 2), cluster.apply(joinCommand(4, "c", DEFAULT)));
-    group.resize(6);
+    group.resizeKeepingTasks(6);
     assertTrue(group.accepts(3, token));
     group.settle();
     assertEquals(List.of(3, 3), group.counts());
-    group.resize(2);
+    group.resizeKeepingTasks(2);
     group.settle();
     assertEquals(List.of(1, 1), group.counts());
     assertNull(group.owner(3));
@@ -254,7 +254,7 @@ class ContractShardsTest {
     users.apply(
         "ann", Result.KeyPut.class, TestGroup.guardedPut("orders/1", users.cluster.revision()));
     users.apply("ann", Result.Renewed.class, TestMachine.renew(lease));
-    users.apply("ann", Failure.Forbidden.class, new Command.ResizeGroup(NAME, 3));
+    users.apply("ann", Failure.Forbidden.class, new Command.ResizeGroup(NAME, 3, false));
     users.apply("ann", Failure.Forbidden.class, new Command.RemoveWorker(NAME, "a"));
     users.role("worker");
     users.apply("ann", Failure.Forbidden.class, TestMachine.renew(lease));
@@ -268,7 +268,8 @@ class ContractShardsTest {
         QuotaLimit.OBJECT_BYTES, teams.apply(TwoTeams.GREEDY, joinCommand(100, "a", DEFAULT)));
     TwoTeams.assertPassed(teams.apply(TwoTeams.GREEDY, joinCommand(64, "a", DEFAULT)));
     TwoTeams.assertRefused(
-        QuotaLimit.OBJECT_BYTES, teams.apply(TwoTeams.GREEDY, new Command.ResizeGroup(NAME, 100)));
+        QuotaLimit.OBJECT_BYTES,
+        teams.apply(TwoTeams.GREEDY, new Command.ResizeGroup(NAME, 100, false)));
     TwoTeams.assertRefused(
         QuotaLimit.OBJECT_BYTES, teams.apply(TwoTeams.GREEDY, joinCommand(64, "b", DEFAULT)));
     assertEquals(13_088, teams.usedByGreedy(QuotaLimit.OBJECT_BYTES));

@@ -88,7 +88,8 @@ class QuotaRandomTest {
     Run(long seed, Profile profile) {
       this.seed = seed;
       random = new SplittableRandom(~seed);
-      generator = new CommandGenerator(seed, profile).withHandOvers().withAllGuards();
+      generator =
+          new CommandGenerator(seed, profile).withHandOvers().withTenthLevel().withAllGuards();
     }
 
     void play() throws IOException {

@@ -106,6 +106,9 @@ final class RandomRun {
     if (profile.equals(Profile.CLIENTS)) {
       generator.withUndoInSteps();
     }
+    if (lastLevel == Level.NEWEST) {
+      generator.withTenthLevel();
+    }
     this.resultCounts = resultCounts;
     members = new MemberGenerator(new SplittableRandom(seed));
     access = new AccessGenerator(new SplittableRandom(seed));

@@ -90,9 +90,14 @@ class ReleasedBytesTest {
             traits.allowsParts());
   }
 
-  /** The effect {@code CHANGES} begins at level 9. Below it, it must be an administrator's. */
+  /** The effects {@code CHANGES} and {@code CONFIGURES} must act as the released ones did. */
   private static Effect releasedEffectOf(Command command) {
     Effect effect = CommandTraits.of(command).effect();
+    if (effect == Effect.CONFIGURES
+        && CommandTraits.of(command).grows()
+        && QuotaExemption.of(command, Level.NINTH) == QuotaExemption.NONE) {
+      return Effect.GROWS;
+    }
     boolean exempt = QuotaExemption.of(command, Level.EIGHTH) == QuotaExemption.SERVICE;
     return effect == Effect.CHANGES && exempt ? Effect.ADMINISTERS : effect;
   }

@@ -135,7 +135,9 @@ class ShardLivenessRandomTest {
       switch (random.nextInt(8)) {
         case 0 -> apply(new Command.LeaseRevoke(worker.requireLease()));
         case 1, 2 -> apply(new Command.DrainWorkers(NAME, List.of(name), worker.draining()));
-        case 3 -> apply(new Command.ResizeGroup(NAME, 1 + random.nextInt(COUNT_MAX)));
+        case 3 ->
+            apply(
+                new Command.ResizeGroup(NAME, 1 + random.nextInt(COUNT_MAX), random.nextBoolean()));
         default -> {
           // The worker is healthy, broken, or fails on some shards.
           int chance = random.nextInt(4);

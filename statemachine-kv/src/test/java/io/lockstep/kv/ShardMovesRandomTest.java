@@ -86,7 +86,7 @@ class ShardMovesRandomTest {
   private static void change(TestGroup group, Random random, boolean uneven) {
     String name = "w" + random.nextInt(WORKERS);
     if (random.nextInt(6) == 0) {
-      group.resize(random.nextInt(1, 80));
+      group.resizeKeepingTasks(random.nextInt(1, 80));
     } else if (group.state().workers().contains(name)) {
       group.leave(name);
     } else {

@@ -75,7 +75,11 @@ final class TestGroup {
   }
 
   void resize(int count) {
-    cluster.apply(Result.Done.class, new Command.ResizeGroup(name, count));
+    cluster.apply(Result.Done.class, new Command.ResizeGroup(name, count, false));
+  }
+
+  void resizeKeepingTasks(int count) {
+    cluster.apply(Result.Done.class, new Command.ResizeGroup(name, count, true));
   }
 
   Command releaseCommand(String worker, List<Integer> shards) {

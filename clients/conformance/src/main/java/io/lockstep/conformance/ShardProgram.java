@@ -164,7 +164,7 @@ public final class ShardProgram {
 
   private void resize() {
     count = dice.between(1, COUNT_MAX);
-    http("POST", ":resize").putObject("body").put("count", count);
+    http("POST", ":resize").putObject("body").put("count", count).put("keep_tasks", count % 2 == 0);
     // A fault may have delayed the first join of any worker until now.
     workers.forEach(worker -> otherEnds.merge(worker, "|count-differs", String::concat));
   }

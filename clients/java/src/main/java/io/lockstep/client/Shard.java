@@ -38,7 +38,10 @@ public interface Shard extends Grant {
   /** Returns the number of the shard, from 0. */
   int number();
 
-  /** Returns the present number of shards in the group. A resize changes it while the task runs. */
+  /**
+   * Returns the number of shards in the group. Only {@link ShardGroup#resizeKeepingTasks} changes
+   * it while the task runs.
+   */
   int count();
 
   /** Returns the name of this worker. */

@@ -184,10 +184,17 @@ public interface ShardGroup {
   ShardHistory history();
 
   /**
-   * Changes the number of shards. Running workers follow, and new ones give the new count or none.
-   * It needs the permission {@code shard admin}, as {@link #removeWorker} and {@link #delete} do.
+   * Changes the number of shards. All tasks stop, and start again with the new count when the last
+   * one has stopped. This call does not wait for that. New workers give the new count or none. It
+   * needs the permission {@code shard admin}, as {@link #removeWorker} and {@link #delete} do.
    */
   void resize(int count);
+
+  /**
+   * As {@link #resize}, but stops only the tasks whose shards end or move. Use it only for work
+   * that does not depend on {@link Shard#count}.
+   */
+  void resizeKeepingTasks(int count);
 
   /**
    * Asks a worker to release all its shards, and stops extending its lease. For a worker that is

@@ -2,15 +2,20 @@ package io.lockstep.http.locks;
 
 import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.Utf8;
 import io.lockstep.http.resource.AnswerTask;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.RequestKeys;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.ObjectKind;
@@ -19,11 +24,12 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.SubmissionResult;
+import org.jspecify.annotations.Nullable;
 
 /**
- * {@code DELETE /v1/locks/{name}?force=true&reason=...}: forcibly releases a lock for all its
- * holders, and likewise an election or a semaphore. The node logs the outcome, even if the client
- * has disconnected.
+ * {@code DELETE /v1/locks/{name}?force=true&reason=...}: forcibly releases a lock for one or all of
+ * its holders, and likewise an election or a semaphore. The node logs the outcome, even if the
+ * client has disconnected.
  */
 final class ForceRelease {
   private static final long TOKEN_MAX = (1L << 53) - 1;
@@ -50,18 +56,38 @@ final class ForceRelease {
     }
     BodyFields.checkedText("reason", reason);
     long token = query.number("token", 1, TOKEN_MAX, 0);
+    LeaseId lease = leaseOf(query);
     query.finish();
-    LockForce force = new LockForce(name, token, reason);
+    LockForce force = new LockForce(name, token, lease, reason);
     RequestKey key = RequestKeys.of(exchange, Bytes.EMPTY);
     exchange
         .access()
         .whenAllowed(
             new AccessCheck.ForCommand(force),
-            () ->
-                coordinator.submit(
-                    exchange.identity().request(key, force),
-                    exchange.deadlineNanos(0),
-                    new Reply(exchange, force)));
+            () -> {
+              refuseSharedToken(force);
+              coordinator.submit(
+                  exchange.identity().request(key, force),
+                  exchange.deadlineNanos(0),
+                  new Reply(exchange, force));
+            });
+  }
+
+  private static @Nullable LeaseId leaseOf(Query query) {
+    String text = query.text("lease");
+    LeaseId lease = text == null ? null : LeaseId.parse(text);
+    if (text != null && lease == null) {
+      throw Query.bad("lease", "must be a lease id");
+    }
+    return lease;
+  }
+
+  /** Below level 10, the state machine would end the grants of all holders of the token. */
+  private void refuseSharedToken(LockForce force) {
+    KvView view = coordinator.view();
+    if (view.level() < Level.TENTH && view.hasSeveralHolders(force.name(), force.token())) {
+      throw new ProblemException(Problems.of(new Failure.LevelTooLow(Level.TENTH), null));
+    }
   }
 
   private static void forced(Exchange exchange, AppliedResult applied, Result.Success result) {
@@ -97,6 +123,7 @@ final class ForceRelease {
                   + quoted(force.name().text().utf8())
                   + " reason="
                   + quoted(force.reason())
+                  + (force.lease() == null ? "" : " lease=" + force.lease())
                   + " principal="
                   + exchange().identity().user()
                   + " "

@@ -107,8 +107,8 @@ public enum ProblemCode {
   AMBIGUOUS_TOKEN(
       409,
       "Ambiguous token",
-      "Several leases were granted the shared lock at one revision, and share this token: send the"
-          + " lease instead."),
+      "Several leases were granted the shared lock or permits at one revision, and share this"
+          + " token: send the lease instead."),
   MODE_CONFLICT(
       409,
       "Mode conflict",

@@ -51,7 +51,7 @@ public final class RequestQuota {
             ? NodeQuotas.RequestGroup.RENEWALS_AND_RELEASES
             : NodeQuotas.RequestGroup.OTHERS);
     switch (exemption) {
-      case NONE -> {
+      case NONE, CHANGE, SETTING -> {
         countRate(client.user());
         then.run();
       }

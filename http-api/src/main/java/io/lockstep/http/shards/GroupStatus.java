@@ -96,6 +96,9 @@ record GroupStatus(KvView view, ShardGroup group) {
         .field("long_reserved", group.longReservedCount(now))
         .field("draining", group.drainingCount())
         .field("balanced", group.isBalanced());
+    if (group.isResizing()) {
+      json.field("previous_count", group.previousCount());
+    }
     if (group.initialDelay().isRunning(now)) {
       json.field("starts_in_ms", group.initialDelay().endMillis() - now);
     }

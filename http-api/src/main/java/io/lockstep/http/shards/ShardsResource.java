@@ -84,10 +84,11 @@ public final class ShardsResource {
 
   public void resize(Exchange exchange, Bytes group, JsonBody json) {
     int count = json.numberIn("count", 1, ShardLimits.COUNT_MAX);
+    boolean keepsTasks = json.bool("keep_tasks", false);
     json.finish();
     mutations.submit(
         exchange,
-        new Command.ResizeGroup(group, count),
+        new Command.ResizeGroup(group, count, keepsTasks),
         json,
         (x, applied, result) ->
             x.answer(

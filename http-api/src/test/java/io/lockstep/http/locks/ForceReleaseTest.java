@@ -10,11 +10,13 @@ import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Row;
 import io.lockstep.http.server.HttpOptions;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests forced releases of locks, and the history of locks, over HTTP on one node. */
@@ -52,6 +54,7 @@ class ForceReleaseTest {
         refused("DELETE", lock + "?force=false&reason=x", 400, "bad-parameter"),
         refused("DELETE", lock + "?force=yes&reason=x", 400, "bad-parameter"),
         refused("DELETE", lock + "?force&reason=x&token=0", 400, "bad-parameter"),
+        refused("DELETE", lock + "?force&reason=x&lease=7", 400, "bad-parameter"),
         refused("DELETE", lock + "?force&reason=x&why=y", 400, "unknown-parameter"),
         refused("DELETE", lock + "?force&reason=" + "x".repeat(257), 422, "not-allowed"),
         refused("DELETE", lock + "?force&reason=x", 409, "not-holder"),
@@ -167,5 +170,31 @@ class ForceReleaseTest {
       assertEquals(0, renewal.get("grants_held").asInt());
       assertTrue(renewal.path("lost_incomplete").isMissingNode());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "/v1/locks/three | {} | {'mode':'shared','keep':true}",
+        "/v1/semaphores/three | {'limit':3,'permits':3} | {'limit':3,'keep':true}"
+      })
+  void leaseEndsOnlyOneOfThreeGrantsWithOneToken(String target, String blocker, String waiter)
+      throws Exception {
+    JsonNode first = http.post(target + ":acquire", blocker.replace('\'', '"')).json();
+    for (int i = 0; i < 3; i++) {
+      assertEquals(202, http.post(target + ":acquire", waiter.replace('\'', '"')).status());
+    }
+    http.post(target + ":release", "{\"token\":" + first.get("token") + "}");
+    JsonNode holders = http.get(target).json().get("holders");
+    List<String> leases = new ArrayList<>(holders.findValuesAsText("lease"));
+    String force = target + "?force&reason=x&token=" + holders.get(0).get("token");
+
+    assertEquals("ambiguous-token", http.delete(force).json().path("code").asText());
+    Response forced = http.delete(force + "&lease=" + leases.remove(1));
+
+    assertEquals(1, forced.json().path("holders").asInt(), forced.text());
+    assertEquals(leases, http.get(target).json().get("holders").findValuesAsText("lease"));
   }
 }

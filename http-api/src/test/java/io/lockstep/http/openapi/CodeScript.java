@@ -269,6 +269,8 @@ final class CodeScript {
     Response held = expectSuccess("GET", ticket, NO_BODY);
     expectProblem("ambiguous-token", "POST", path + ":renew", token(held) + "}");
     expectProblem("ambiguous-token", "POST", path + ":release", token(held) + "}");
+    String force = path + "?force&reason=r&token=" + held.json().get("token");
+    expectProblem("ambiguous-token", "DELETE", force, NO_BODY);
   }
 
   private void permitsUnderOneToken() throws IOException {
@@ -282,6 +284,8 @@ final class CodeScript {
     Response held = expectSuccess("GET", ticket, NO_BODY);
     expectProblem("ambiguous-token", "POST", path + ":renew", token(held) + "}");
     expectProblem("ambiguous-token", "POST", path + ":release", token(held) + "}");
+    String force = path + "?force&reason=r&token=" + held.json().get("token");
+    expectProblem("ambiguous-token", "DELETE", force, NO_BODY);
   }
 
   private void watches() throws IOException {

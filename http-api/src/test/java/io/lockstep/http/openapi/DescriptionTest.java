@@ -140,8 +140,8 @@ class DescriptionTest {
     // No operation documents these codes: two refuse requests that belong to no operation, and one
     // reports a bug.
     documented.addAll(List.of("method-not-allowed", "unknown-verb", "internal"));
-    // No operation needs more than the oldest served level, and only a stored answer of old data
-    // can have too-many-groups.
+    // No operation is refused for its level in a cluster at the newest one, and only a stored
+    // answer of old data can have too-many-groups.
     documented.addAll(List.of("level-too-low", "too-many-groups"));
     List<String> undocumented = new ArrayList<>();
     for (ProblemCode code : ProblemCode.values()) {

@@ -70,6 +70,10 @@ final class UndrivenCodes {
               "quota-exceeded",
               (document, operation) -> operation.id().equals("failJobStart"),
               "the table of jobs has a limit of its own"),
+          new Exemption(
+              "answers-full",
+              (document, operation) -> operation.path().matches(".*:(pause|resume)"),
+              "only at level 9: ContractFullAnswersTest"),
           new Exemption("ids-exhausted", (document, operation) -> true, "2^60 ids"),
           new Exemption(
               "too-many-workers",

@@ -53,7 +53,7 @@ class ShardEventsTest {
       assertEquals("acquired b [1]", next(ofB));
       assertEquals("released a [1], acquired b [1]", next(all));
 
-      ok(groups.post("own:resize", "{'count':1}"));
+      ok(groups.post("own:resize", "{'count':1,'keep_tasks':true}"));
       assertEquals("resized", next(ofA));
       assertEquals("resized, moving b [1]", next(ofB));
 

@@ -4,6 +4,7 @@ import static io.lockstep.http.shards.Groups.fieldOfEach;
 import static io.lockstep.http.shards.Groups.ok;
 import static io.lockstep.http.shards.Groups.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -120,9 +121,22 @@ class ShardsTest {
   }
 
   @Test
+  void resizeShowsThePreviousCountUntilAllShardsAreReleased() throws Exception {
+    String lease = groups.join("all", 1, "a");
+    ok(groups.post("all:resize", "{'count':2}"));
+    assertEquals("0 moving a, 1 unowned", shards("all").strip());
+    assertEquals("2 1", fieldOfEach(groups.show("all"), "count", "previous_count"));
+
+    ok(groups.release("all", lease, 0, groups.token("all", 0)));
+    assertEquals("0 owned a, 1 owned a", shards("all"));
+    assertFalse(groups.show("all").has("previous_count"));
+    refused("bad-field", groups.post("all:resize", "{'count':3,'keep_tasks':'yes'}"));
+  }
+
+  @Test
   void resizeChangesTheCountThatJoinsNeed() throws Exception {
     String lease = groups.join("size", 2, "a");
-    ok(groups.post("size:resize", "{'count':1}"));
+    ok(groups.post("size:resize", "{'count':1,'keep_tasks':true}"));
     assertEquals("0 owned a, 1 moving a", shards("size"));
     ok(groups.release("size", lease, 1, groups.token("size", 1)));
     assertEquals("0 owned a", shards("size"));

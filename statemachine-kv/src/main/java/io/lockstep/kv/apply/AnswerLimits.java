@@ -19,11 +19,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>From {@link Level#FOURTH} on, a table that is full of recent answers has two reserves. Deletes
  * may fill it to {@link #DELETES_PERCENT}. Users that have less than an equal share may fill it to
- * {@link #RESERVE_PERCENT}, so that one user cannot lock out the others.
+ * {@link #RESERVE_PERCENT}, so that one user cannot lock out the others. From {@link Level#TENTH}
+ * on, changes of settings may fill it to {@link #SETTINGS_PERCENT}, so that no flood of writes or
+ * deletes locks out the operator who must stop it.
  */
 final class AnswerLimits {
   private static final int FULL_PERCENT = 100;
   private static final int DELETES_PERCENT = 150;
+  private static final int SETTINGS_PERCENT = 175;
   private static final int RESERVE_PERCENT = 200;
 
   /** By this many answers, releases and deletes may exceed a user's quota without a consequence. */
@@ -50,15 +53,23 @@ final class AnswerLimits {
   }
 
   /** Whether a command that {@link #makeRoom} has refused may be executed all the same. */
-  static boolean isExempt(Draft draft, String user, QuotaExemption exemption) {
+  static boolean isExempt(Draft draft, String user, QuotaExemption exemption, Failure refusal) {
+    boolean isWithinQuota = refusal instanceof Failure.AnswersFull;
     return draft.level >= Level.FOURTH
         && switch (exemption) {
           case NONE -> false;
           case RENEWAL, RELEASE -> true;
-          case DELETE, SERVICE ->
-              makeRoomInTable(draft, DELETES_PERCENT, DELETES_PERCENT)
-                  || isBelowEqualShare(draft, user);
+          case CHANGE -> isWithinQuota;
+          case SETTING -> isWithinQuota && fitsReserve(draft, user, SETTINGS_PERCENT);
+          case DELETE -> fitsReserve(draft, user, DELETES_PERCENT);
+          case SERVICE ->
+              fitsReserve(
+                  draft, user, draft.level >= Level.TENTH ? SETTINGS_PERCENT : DELETES_PERCENT);
         };
+  }
+
+  private static boolean fitsReserve(Draft draft, String user, int percent) {
+    return makeRoomInTable(draft, percent, percent) || isBelowEqualShare(draft, user);
   }
 
   /**

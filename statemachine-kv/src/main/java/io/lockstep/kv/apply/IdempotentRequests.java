@@ -66,7 +66,7 @@ final class IdempotentRequests {
     Failure refusal = AnswerLimits.makeRoom(draft, key.scope(), command);
     if (refusal != null) {
       QuotaExemption exemption = QuotaExemption.of(command, draft.level);
-      if (!AnswerLimits.isExempt(draft, key.scope(), exemption)) {
+      if (!AnswerLimits.isExempt(draft, key.scope(), exemption, refusal)) {
         restore(draft, latest);
         return refusal instanceof AnswersFull ? AnswerLimits.tableFull(draft) : refusal;
       }
@@ -105,13 +105,13 @@ final class IdempotentRequests {
     Result result = execution.get();
     boolean mustStore =
         switch (exemption) {
-          case RENEWAL -> false;
+          case RENEWAL, CHANGE -> false;
           case RELEASE ->
               draft.revision() > revision
                   || result instanceof Result.LeaseRevoked
                   || result instanceof Result.LockForced;
           case DELETE -> QuotaExemption.hasDeleted(result);
-          case NONE, SERVICE -> true;
+          case NONE, SETTING, SERVICE -> true;
         };
     if (mustStore) {
       store(draft, key, result);

@@ -115,7 +115,7 @@ final class LockCommands {
   static Result force(Draft draft, LockForce force) {
     Lock lock = draft.locks.get(force.name());
     Grant latest = lock == null ? null : lock.grants().latest();
-    if (lock != null && latest == null && lock.closed() && force.token() == 0) {
+    if (lock != null && latest == null && lock.closed() && force.selectsAll()) {
       // No lease holds the lock, but a lock delay keeps it closed: end the delay.
       LockGrants.open(draft, lock);
       return new LockForced(lock.name(), lock.past().getLast().token(), 0);
@@ -123,19 +123,31 @@ final class LockCommands {
     if (lock == null || latest == null) {
       return new NotHolder(null);
     }
-    if (force.token() != 0 && lock.grants().firstByToken(force.token()) == null) {
+    List<Grant> ending = selectedGrants(draft, lock, force);
+    if (ending.isEmpty()) {
       return new NotHolder(draft.results().holder(lock));
     }
-    List<Grant> ending =
-        force.token() == 0
-            ? lock.grants().first(lock.grants().size())
-            : lock.grants().allByToken(force.token());
-    if (force.token() == 0) {
+    if (force.selectsAll()) {
       draft.locks = draft.locks.with(lock.opened(draft.now));
+    } else if (ending.size() > 1 && draft.level >= Level.TENTH) {
+      return new AmbiguousToken(force.token());
     }
     LockGrants.force(draft, ending, force.reason());
-    long token = force.token() == 0 ? latest.token() : force.token();
+    long token = force.selectsAll() ? latest.token() : ending.getFirst().token();
     return new LockForced(lock.name(), token, ending.size());
+  }
+
+  private static List<Grant> selectedGrants(Draft draft, Lock lock, LockForce force) {
+    LeaseId lease = force.lease();
+    if (lease == null) {
+      return force.token() == 0
+          ? lock.grants().first(lock.grants().size())
+          : lock.grants().allByToken(force.token());
+    }
+    Grant grant = currentGrant(draft, lock, new ByLease(lease));
+    return grant == null || force.token() != 0 && force.token() != grant.token()
+        ? List.of()
+        : List.of(grant);
   }
 
   static Result cancel(Draft draft, CancelWait cancel) {

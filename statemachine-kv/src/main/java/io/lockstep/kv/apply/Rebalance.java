@@ -61,6 +61,14 @@ final class Rebalance {
       return;
     }
     step.group.workerList().stream().filter(ShardWorker::isAway).forEach(this::checkGrace);
+    if (step.group.isResizing()) {
+      recallShards();
+      if (!step.group.grants().isEmpty()) {
+        return;
+      }
+      step.group = step.group.withPreviousCount(0);
+      draft.shardsChanged(ShardChange.RESIZED, step.group, null, ShardSet.EMPTY);
+    }
     GivenBackEnds.clearRecovered(step);
     ShardPlan plan = new ShardPlan(step.group, draft.now);
     if (GivenBackEnds.clearForShares(step, plan)) {
@@ -70,6 +78,16 @@ final class Rebalance {
     }
     step.stepAgainAt(plan.nextChangeMillis());
     follow(plan);
+  }
+
+  /**
+   * Asks for all shards. Their failures no longer count, because the new count changes their work.
+   */
+  private void recallShards() {
+    step.clear(step.group.givenBack().shards());
+    for (ShardWorker worker : step.group.workerList()) {
+      step.move(worker, step.take(worker.kept()));
+    }
   }
 
   private void follow(ShardPlan plan) {

@@ -82,7 +82,6 @@ import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.kv.tree.Session;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether the target of a release or a delete exists, without executing the command. If so,
@@ -106,7 +105,7 @@ public final class Removals {
       case ReleaseAfter release -> isHeld(state, release.name(), release.grant());
       case Transfer transfer -> isHeld(state, transfer.name(), transfer.claim());
       case CancelWait cancel -> state.tickets().lockOf(cancel.ticket()) != null;
-      case LockForce force -> hasGrant(state.locks().get(force.name()), force.token());
+      case LockForce force -> hasGrant(state, force);
       case RemovePool(Bytes pool) -> Objects.equals(pool, state.workers().pools(pool).nextKey());
       case RemoveLatch remove -> table.latch(remove.name()) != null;
       case FinishOnce finish -> table.once(finish.name()).periodOfClaim(finish.token()) != null;
@@ -158,9 +157,15 @@ public final class Removals {
             step -> step instanceof Operation.Delete delete && keys.count(delete.range()) > 0);
   }
 
-  /** The token 0 stands for all grants. */
-  private static boolean hasGrant(@Nullable Lock lock, long token) {
-    return lock != null && (token == 0 ? !lock.idle() : lock.grants().firstByToken(token) != null);
+  private static boolean hasGrant(State state, LockForce force) {
+    if (force.selectsAll()) {
+      Lock lock = state.locks().get(force.name());
+      return lock != null && !lock.idle();
+    }
+    LeaseId lease = force.lease();
+    return (lease == null || isHeld(state, force.name(), new GrantReference.ByLease(lease)))
+        && (force.token() == 0
+            || isHeld(state, force.name(), new GrantReference.ByToken(force.token())));
   }
 
   private static boolean hasMovingShard(State state, ReleaseShards release) {

@@ -57,7 +57,7 @@ final class ShardCommands {
               give.lease(),
               worker -> HandOverCommands.giveBack(draft, group, worker, give.shards()));
       case Command.DrainWorkers drain -> HandOverCommands.drain(draft, group, drain);
-      case Command.ResizeGroup resize -> resize(draft, group, resize.count());
+      case Command.ResizeGroup resize -> resize(draft, group, resize);
       case Command.RemoveWorker remove -> remove(draft, group, remove.worker());
       case Command.DeleteGroup _ -> delete(draft, group);
     };
@@ -150,20 +150,26 @@ final class ShardCommands {
     return new Result.ShardsReleased(shards.size());
   }
 
-  private static Result resize(Draft draft, ShardGroup group, int count) {
-    if (count == group.count()) {
+  private static Result resize(Draft draft, ShardGroup group, Command.ResizeGroup resize) {
+    int count = resize.count();
+    // A return to the count of the present grants ends the wait of an earlier resize.
+    int previous =
+        resize.keepsTasks() || count == group.announcedCount() ? 0 : group.announcedCount();
+    if (count == group.count() && previous == group.previousCount()) {
       return new Result.Done();
     }
     draft.meter.change(group.workers().size());
-    ShardGroup resized = group.withCount(count);
+    ShardGroup resized = group.withCount(count).withPreviousCount(previous);
     Failure refusal =
-        count < group.count()
+        count <= group.count()
             ? null
             : draft.growthRefusal(resized.weightBytes() - group.weightBytes());
     if (refusal != null) {
       return refusal;
     }
-    draft.shardsChanged(ShardChange.RESIZED, resized, null, ShardSet.EMPTY);
+    if (resized.announcedCount() != group.announcedCount()) {
+      draft.shardsChanged(ShardChange.RESIZED, resized, null, ShardSet.EMPTY);
+    }
     Rebalance.step(draft, resized);
     return new Result.Done();
   }

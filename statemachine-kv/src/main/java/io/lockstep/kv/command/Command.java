@@ -316,10 +316,22 @@ public sealed interface Command {
   /**
    * Takes a lock away from its holders by force.
    *
-   * @param token selects the holders with this token; 0 selects all holders
+   * @param token selects the holder with this token; 0 for any token. If several holders have it,
+   *     the command needs a lease. Below {@link Level#TENTH} it selects them all
+   * @param lease selects the holder with this lease; null for any lease
    * @param reason free text that other clients see; at most 256 bytes of UTF-8
    */
-  record LockForce(LockName name, long token, String reason) implements Command {}
+  record LockForce(LockName name, long token, @Nullable LeaseId lease, String reason)
+      implements Command {
+    /** Selects by the token alone. */
+    public LockForce(LockName name, long token, String reason) {
+      this(name, token, null, reason);
+    }
+
+    public boolean selectsAll() {
+      return token == 0 && lease == null;
+    }
+  }
 
   /** Replaces the value that the winner of an election publishes. */
   record Proclaim(LockName name, GrantReference claim, Bytes value) implements Command {}
@@ -634,8 +646,13 @@ public sealed interface Command {
     }
   }
 
-  /** Changes the number of shards. The owners of surplus shards are asked to release them. */
-  record ResizeGroup(Bytes group, int count) implements OfShards, Audited {}
+  /**
+   * Changes the number of shards. All owners are asked to release their shards, and the group
+   * grants none until they have.
+   *
+   * @param keepsTasks whether only the surplus shards must be released, and no grant waits for that
+   */
+  record ResizeGroup(Bytes group, int count, boolean keepsTasks) implements OfShards, Audited {}
 
   /**
    * Asks a worker to release all its shards, and stops extending its lease. If the worker is away,

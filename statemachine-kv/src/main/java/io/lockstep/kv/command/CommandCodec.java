@@ -176,7 +176,7 @@ final class CommandCodec {
       case LatchOnceCodec.FAIL_START -> LatchOnceCodec.readFailStart(in);
       case LatchOnceCodec.PAUSE_JOB -> LatchOnceCodec.readPause(in);
       case LockCodec.BREAK_DEADLOCK -> new BreakDeadlock(Cycle.read(in));
-      case LockCodec.FORCE -> LockCodec.readForce(in);
+      case LockCodec.FORCE, LockCodec.FORCE_LEASE -> LockCodec.readForce(tag, in);
       case 48 -> new NamedLeaseGrant(FieldCodec.millis(in), in.i64());
       case ANNOUNCE -> new AnnounceAddress(Fields.node(in), Fields.address(in));
       case SET_LEADER_ZONE -> new SetLeaderZone(Zones.read(in));

@@ -4,6 +4,7 @@ import static io.lockstep.kv.command.Budget.EXEMPT;
 import static io.lockstep.kv.command.Budget.REFUSED;
 import static io.lockstep.kv.command.CommandTraits.Effect.ADMINISTERS;
 import static io.lockstep.kv.command.CommandTraits.Effect.CHANGES;
+import static io.lockstep.kv.command.CommandTraits.Effect.CONFIGURES;
 import static io.lockstep.kv.command.CommandTraits.Effect.DELETES;
 import static io.lockstep.kv.command.CommandTraits.Effect.GROWS;
 import static io.lockstep.kv.command.CommandTraits.Effect.RELEASES;
@@ -65,6 +66,10 @@ public record CommandTraits(
   public enum Effect {
     /** The command can make the state grow, or it only reads. */
     GROWS,
+    /**
+     * An operator changes a setting, and the state can grow. Below level 10 it is {@link #GROWS}.
+     */
+    CONFIGURES,
     /** The command extends a lease or a claim, so a repetition does no harm. */
     RENEWS,
     /** The command ends a grant, a wait, a claim or a lease, or passes a grant on. */
@@ -99,7 +104,7 @@ public record CommandTraits(
   }
 
   public boolean grows() {
-    return effect == GROWS;
+    return effect == GROWS || effect == CONFIGURES;
   }
 
   public boolean isAlwaysEnforced() {
@@ -153,7 +158,8 @@ public record CommandTraits(
       case Command.ConfirmWaiter _ ->
           row(11, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.LockForce c ->
-          row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, budgetOf(c), DIRECT, PLAIN);
+          row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, budgetOf(c), DIRECT, PLAIN)
+              .from(TENTH, c.lease() != null);
       case Command.Transfer _ ->
           row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
       case Command.Proclaim _ ->
@@ -197,7 +203,8 @@ public record CommandTraits(
       // after all members have reported that they support the new level.
       case Command.RaiseLevel c -> administers(c, 12, FIRST);
       case Command.ChangeAccess c ->
-          row(12, SECOND, SERVICE, GROWS, ALWAYS, NO_OWNER, REFUSED, DIRECT, c).atLeast(levelOf(c));
+          row(12, SECOND, SERVICE, CONFIGURES, ALWAYS, NO_OWNER, REFUSED, DIRECT, c)
+              .atLeast(levelOf(c));
     };
   }
 
@@ -262,7 +269,8 @@ public record CommandTraits(
           row(14, FOURTH, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
               .from(FIFTH, c.options().hasDelays());
       case Command.ResizeGroup c ->
-          row(14, FOURTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
+          row(14, FOURTH, WRITE, CONFIGURES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c)
+              .from(TENTH, !c.keepsTasks());
       case Command.ReleaseShards _ ->
           row(14, FOURTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.RemoveWorker c ->
@@ -273,7 +281,7 @@ public record CommandTraits(
           row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       // Quotas can refuse a cancellation, so that no client fills the history by alternating.
       case Command.DrainWorkers c when c.cancel() ->
-          row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
+          row(15, FIFTH, WRITE, CONFIGURES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
       case Command.DrainWorkers c ->
           row(15, FIFTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
     };
@@ -343,7 +351,7 @@ public record CommandTraits(
   }
 
   private static Budget budgetOf(Command.LockForce force) {
-    return new Budget.OfGrants(force.name(), force.token());
+    return force.lease() == null ? new Budget.OfGrants(force.name(), force.token()) : EXEMPT;
   }
 
   private static int levelOf(Command.ChangeAccess command) {

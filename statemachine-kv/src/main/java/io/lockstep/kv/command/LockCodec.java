@@ -30,6 +30,7 @@ final class LockCodec {
   static final int RELEASE_AFTER = 100;
   static final int RENEW_WITH_TTL = 101;
   static final int BREAK_DEADLOCK = 109;
+  static final int FORCE_LEASE = 128;
 
   private LockCodec() {}
 
@@ -112,12 +113,21 @@ final class LockCodec {
   }
 
   static void write(ByteWriter out, LockForce force) {
-    FieldCodec.write(out.u8(FORCE), force.name());
-    out.varint(force.token()).text(force.reason());
+    LeaseId lease = force.lease();
+    FieldCodec.write(out.u8(lease == null ? FORCE : FORCE_LEASE), force.name());
+    out.varint(force.token());
+    if (lease != null) {
+      FieldCodec.write(out, lease);
+    }
+    out.text(force.reason());
   }
 
-  static LockForce readForce(ByteReader in) {
-    return new LockForce(FieldCodec.lockName(in), in.varint(), FieldCodec.text(in));
+  static LockForce readForce(int tag, ByteReader in) {
+    return new LockForce(
+        FieldCodec.lockName(in),
+        in.varint(),
+        tag == FORCE_LEASE ? FieldCodec.leaseId(in) : null,
+        FieldCodec.text(in));
   }
 
   static void write(ByteWriter out, Proclaim proclaim) {

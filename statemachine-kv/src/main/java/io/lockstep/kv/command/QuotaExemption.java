@@ -19,18 +19,23 @@ public enum QuotaExemption {
   RELEASE,
   /** Passes if it deletes something. */
   DELETE,
+  /** Passes a full table of answers, but no quota of its user. A repetition does no harm. */
+  CHANGE,
+  /** Passes a full table of answers within a reserve, but no quota of its user. */
+  SETTING,
   /** A command of a node or an administrator that cannot grow the state. */
   SERVICE;
 
   public static QuotaExemption of(Command command, int level) {
     return switch (CommandTraits.of(command).effect()) {
       case GROWS -> NONE;
+      case CONFIGURES -> level >= Level.TENTH ? SETTING : NONE;
       case RENEWS -> RENEWAL;
       case RELEASES -> RELEASE;
       // The table leaves this search out, because each member reads the row of each entry.
       case DELETES ->
           command instanceof Command.Txn txn && readsOtherKeys(txn.transaction()) ? NONE : DELETE;
-      case CHANGES -> level >= Level.NINTH ? NONE : SERVICE;
+      case CHANGES -> level >= Level.TENTH ? CHANGE : level == Level.NINTH ? NONE : SERVICE;
       case ADMINISTERS -> SERVICE;
     };
   }

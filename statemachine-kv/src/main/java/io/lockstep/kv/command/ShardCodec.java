@@ -13,12 +13,13 @@ public final class ShardCodec {
   static final int FIRST_COMMAND = 130;
   private static final int JOIN = 130;
   private static final int RELEASE = 131;
-  private static final int RESIZE = 132;
+  private static final int RESIZE_KEEPING_TASKS = 132;
   private static final int REMOVE_WORKER = 133;
   private static final int DELETE = 134;
   private static final int JOIN_WITH_DELAYS = 135;
   private static final int GIVE_BACK = 136;
   private static final int DRAIN = 137;
+  private static final int RESIZE = 138;
 
   static final int JOINED = 210;
   static final int RELEASED = 211;
@@ -49,7 +50,8 @@ public final class ShardCodec {
         out.varint(shards.size());
         shards.forEach(shard -> out.varint(shard.shard()).varint(shard.token()));
       }
-      case Command.ResizeGroup(Bytes group, int count) -> out.u8(RESIZE).bytes(group).varint(count);
+      case Command.ResizeGroup(Bytes group, int count, boolean keepsTasks) ->
+          out.u8(keepsTasks ? RESIZE_KEEPING_TASKS : RESIZE).bytes(group).varint(count);
       case Command.RemoveWorker(Bytes group, String worker) ->
           out.u8(REMOVE_WORKER).bytes(group).text(worker);
       case Command.DeleteGroup(Bytes group) -> out.u8(DELETE).bytes(group);
@@ -79,7 +81,8 @@ public final class ShardCodec {
               FieldCodec.millis(in),
               in.i64());
       case RELEASE -> new Command.ReleaseShards(in.bytes(), FieldCodec.leaseId(in), tokens(in));
-      case RESIZE -> new Command.ResizeGroup(in.bytes(), count(in));
+      case RESIZE, RESIZE_KEEPING_TASKS ->
+          new Command.ResizeGroup(in.bytes(), count(in), tag == RESIZE_KEEPING_TASKS);
       case REMOVE_WORKER -> new Command.RemoveWorker(in.bytes(), worker(in));
       case DELETE -> new Command.DeleteGroup(in.bytes());
       case GIVE_BACK -> new Command.GiveBackShards(in.bytes(), FieldCodec.leaseId(in), failed(in));
@@ -224,7 +227,7 @@ public final class ShardCodec {
     return positive(in, ShardLimits.COUNT_MAX);
   }
 
-  private static int countOrZero(ByteReader in) {
+  public static int countOrZero(ByteReader in) {
     return (int) FieldCodec.number(in, ShardLimits.COUNT_MAX);
   }
 

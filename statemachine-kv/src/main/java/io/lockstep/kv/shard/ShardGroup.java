@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * count was lowered, the shards above it exist until their owners release them.
  *
  * @param creator the user whose join has created the group; empty below {@link Level#FIFTH}
+ * @param previousCount the count under which the present grants were made, while a resize waits for
+ *     their end; otherwise 0
  * @param ranked whether {@link #rankOf} breaks ties. The first new worker at {@link Level#FIFTH}
  *     sets this, so that raising the level moves nothing
  * @param grants by the number of the shard
@@ -31,6 +33,7 @@ public record ShardGroup(
     Bytes name,
     String creator,
     int count,
+    int previousCount,
     boolean ranked,
     InitialDelay initialDelay,
     OrderedMap<String, ShardWorker> workers,
@@ -57,6 +60,7 @@ public record ShardGroup(
         name,
         creator,
         count,
+        0,
         false,
         InitialDelay.NONE,
         NO_WORKERS,
@@ -83,6 +87,18 @@ public record ShardGroup(
     return grant != null && grant.token() == shard.token() && grant.lease().equals(lease)
         ? grant
         : null;
+  }
+
+  public boolean isResizing() {
+    return previousCount > 0;
+  }
+
+  /**
+   * The count in events. A running task may read it at any time, so it changes only after a resize
+   * has got all shards back.
+   */
+  public int announcedCount() {
+    return isResizing() ? previousCount : count;
   }
 
   public int reservedCount() {
@@ -176,6 +192,7 @@ public record ShardGroup(
         name,
         creator,
         count,
+        previousCount,
         isRanked,
         delay,
         workers,
@@ -191,6 +208,7 @@ public record ShardGroup(
         name,
         creator,
         count,
+        previousCount,
         ranked,
         initialDelay,
         workers,
@@ -206,6 +224,7 @@ public record ShardGroup(
         name,
         creator,
         count,
+        previousCount,
         ranked,
         initialDelay,
         workers,
@@ -225,12 +244,29 @@ public record ShardGroup(
         name,
         creator,
         newCount,
+        previousCount,
         ranked,
         initialDelay,
         workers,
         grants,
         moves,
         free,
+        givenBack,
+        nextStepMillis);
+  }
+
+  public ShardGroup withPreviousCount(int previous) {
+    return new ShardGroup(
+        name,
+        creator,
+        count,
+        previous,
+        ranked,
+        initialDelay,
+        workers,
+        grants,
+        moves,
+        unowned,
         givenBack,
         nextStepMillis);
   }
@@ -325,6 +361,9 @@ public record ShardGroup(
           .add(initialDelay.startMillis())
           .add(initialDelay.endMillis());
     }
+    if (isResizing()) {
+      digest.add(previousCount);
+    }
     return (creator.isEmpty() ? digest : digest.add(creator))
         .add(name)
         .add(workers.digest())
@@ -350,6 +389,7 @@ public record ShardGroup(
         name,
         creator,
         count,
+        previousCount,
         ranked,
         initialDelay,
         newWorkers,

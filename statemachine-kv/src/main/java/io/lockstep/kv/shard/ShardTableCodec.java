@@ -33,7 +33,11 @@ public final class ShardTableCodec {
         item.text(group.creator()).bool(group.ranked());
         item.varint(group.initialDelay().startMillis()).varint(group.initialDelay().endMillis());
       }
-      item.varint(group.count()).i64(group.nextStepMillis()).varint(group.workers().size());
+      item.varint(group.count());
+      if (level >= Level.TENTH) {
+        item.varint(group.previousCount());
+      }
+      item.i64(group.nextStepMillis()).varint(group.workers().size());
       out.end();
       for (ShardWorker worker : group.workerList()) {
         writeWorker(out.begin(), group, worker, level);
@@ -95,6 +99,7 @@ public final class ShardTableCodec {
             : InitialDelay.NONE;
     ShardGroup group =
         ShardGroup.empty(name, creator, ShardCodec.count(item))
+            .withPreviousCount(level >= Level.TENTH ? ShardCodec.countOrZero(item) : 0)
             .with(ranked, delay)
             .withNextStep(item.i64());
     long workers = FieldCodec.number(item, ShardLimits.WORKERS_MAX);

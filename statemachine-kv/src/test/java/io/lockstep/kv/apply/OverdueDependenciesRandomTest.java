@@ -73,7 +73,11 @@ class OverdueDependenciesRandomTest {
 
   private void run(int seed, Profile profile) {
     CommandGenerator generator =
-        new CommandGenerator(seed, profile).withHandOvers().withAllGuards().withUndo();
+        new CommandGenerator(seed, profile)
+            .withHandOvers()
+            .withTenthLevel()
+            .withAllGuards()
+            .withUndo();
     State state = State.EMPTY;
     for (Command setUp :
         List.of(new Command.RaiseLevel(Level.NEWEST), new Command.RaiseRevision(FIRST_REVISION))) {

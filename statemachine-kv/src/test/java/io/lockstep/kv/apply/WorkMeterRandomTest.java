@@ -50,7 +50,11 @@ class WorkMeterRandomTest {
       for (Profile profile :
           List.of(Profile.EVERYTHING, Profile.LOCKS, Profile.LOCKS.withShards())) {
         run(
-            new CommandGenerator(seed, profile).withHandOvers().withAllGuards().withUndo(),
+            new CommandGenerator(seed, profile)
+                .withHandOvers()
+                .withTenthLevel()
+                .withAllGuards()
+                .withUndo(),
             "seed " + seed + " of " + profile);
       }
     }

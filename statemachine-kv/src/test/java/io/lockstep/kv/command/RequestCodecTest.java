@@ -29,6 +29,7 @@ class RequestCodecTest {
         new CommandGenerator(3, Profile.EVERYTHING.withShards().withTree())
             .withAllGuards()
             .withHandOvers()
+            .withTenthLevel()
             .withUndo();
     for (int i = 0; i < REQUESTS; i++) {
       Request request = generator.next();
@@ -42,7 +43,8 @@ class RequestCodecTest {
     CommandGenerator generator =
         new CommandGenerator(4, Profile.EVERYTHING.withShards().withTree())
             .withAllGuards()
-            .withHandOvers();
+            .withHandOvers()
+            .withTenthLevel();
     for (int i = 0; i < 600; i++) {
       byte[] whole = RequestCodec.encode(generator.next()).toArray();
       for (int length = 0; length < whole.length; length++) {
@@ -60,7 +62,8 @@ class RequestCodecTest {
     CommandGenerator generator =
         new CommandGenerator(5, Profile.EVERYTHING.withShards().withTree())
             .withAllGuards()
-            .withHandOvers();
+            .withHandOvers()
+            .withTenthLevel();
     SplittableRandom random = new SplittableRandom(5);
     int refused = 0;
     for (int i = 0; i < REQUESTS; i++) {

@@ -171,7 +171,8 @@ public final class KvModel {
       case Command.RenewWithTtl renew -> level < 3 ? new LevelTooLow(3) : leases.renew(renew);
       case CancelWait cancel -> waiters.cancel(cancel);
       case Command.ConfirmWaiter confirm -> confirmations.confirm(confirm);
-      case LockForce force -> locks.force(force);
+      case LockForce force ->
+          force.lease() != null && level < 10 ? new LevelTooLow(10) : locks.force(force);
       case OfIds ofIds -> ids.execute(ofIds);
       case OfLatchesAndPeriods ofGates -> latchesAndPeriods.execute(ofGates);
       case Command.OfBackups _ ->

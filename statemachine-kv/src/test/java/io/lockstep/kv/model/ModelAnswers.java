@@ -95,13 +95,17 @@ public final class ModelAnswers {
     }
     long revision = model.revision();
     Result result = model.execute(request);
-    if (!hasRoom && latest == null && exemption != QuotaExemption.SERVICE) {
+    if (!hasRoom
+        && latest == null
+        && exemption != QuotaExemption.SERVICE
+        && exemption != QuotaExemption.SETTING) {
       boolean changed = model.revision() > revision;
       if (exemption == QuotaExemption.DELETE) {
         if (!changed && !(result instanceof Result.Done)) {
           return newResult(new AnswersFull(Math.min(all.size(), model.limits.storedAnswersMax())));
         }
       } else if (exemption == QuotaExemption.RENEWAL
+          || exemption == QuotaExemption.CHANGE
           || !(changed
               || result instanceof Result.LeaseRevoked
               || result instanceof Result.LockForced)) {
@@ -116,8 +120,9 @@ public final class ModelAnswers {
   private boolean passesFullTable(QuotaExemption exemption) {
     return switch (exemption) {
       case NONE -> false;
-      case RENEWAL, RELEASE -> true;
-      case DELETE, SERVICE -> isBelow(all, 3, 2);
+      case RENEWAL, RELEASE, CHANGE -> true;
+      case DELETE -> isBelow(all, 3, 2);
+      case SETTING, SERVICE -> model.level < 10 ? isBelow(all, 3, 2) : isBelow(all, 7, 4);
     };
   }
 

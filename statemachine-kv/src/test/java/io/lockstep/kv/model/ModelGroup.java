@@ -79,6 +79,10 @@ final class ModelGroup {
   final TreeMap<Integer, Assignment> shards = new TreeMap<>();
   final TreeMap<Integer, ModelGivenBack> givenBack = new TreeMap<>();
   int count;
+
+  /** The count that the workers know. It follows {@code count} when no grant is in the way. */
+  int announced;
+
   boolean ranked;
 
   /** The time of the join that began the initial delay. */
@@ -95,6 +99,7 @@ final class ModelGroup {
   ModelGroup(Bytes name, int count, ModelHistory history) {
     this.name = name;
     this.count = count;
+    this.announced = count;
     this.history = history;
   }
 

@@ -264,7 +264,7 @@ public final class ModelHistory {
             openEvents.size(),
             change,
             group.name,
-            group.count,
+            group.announced,
             worker,
             lease,
             shards,

@@ -380,26 +380,28 @@ public final class ModelLocks {
   /** Contract (Fencing tokens): a forced release makes the holder's token invalid. */
   Result force(LockForce force) {
     Lock lock = byName.get(force.name());
-    if (lock != null && lock.grants.isEmpty() && lock.delayEnd > 0 && force.token() == 0) {
+    boolean all = force.token() == 0 && force.lease() == null;
+    if (lock != null && lock.grants.isEmpty() && lock.delayEnd > 0 && all) {
       endDelay(lock);
       return new LockForced(lock.name, lock.past.getLast().token(), 0);
     }
     if (lock == null || lock.grants.isEmpty()) {
       return new NotHolder(null);
     }
-    boolean found =
-        force.token() == 0
-            || lock.grants.stream().anyMatch(grant -> grant.token() == force.token());
-    if (!found) {
-      return new NotHolder(results.holderInfo(lock));
-    }
     List<Grant> ending =
         lock.grants.stream()
             .filter(grant -> force.token() == 0 || grant.token() == force.token())
+            .filter(grant -> force.lease() == null || force.lease().equals(grant.lease()))
             .sorted(Comparator.comparing(Grant::ticket))
             .toList();
-    long token = force.token() == 0 ? lock.latest().token() : force.token();
-    if (force.token() == 0) {
+    if (ending.isEmpty()) {
+      return new NotHolder(results.holderInfo(lock));
+    }
+    if (!all && ending.size() > 1 && model.level >= 10) {
+      return new AmbiguousToken(force.token());
+    }
+    long token = all ? lock.latest().token() : ending.getFirst().token();
+    if (all) {
       lock.delayEnd = 0;
     }
     TreeSet<LockName> freed = new TreeSet<>();

@@ -26,6 +26,15 @@ final class ModelRebalance {
     long now = model.now;
     group.nextStep = Long.MAX_VALUE;
     group.workers(worker -> worker.lease == null).forEach(this::checkGrace);
+    if (group.announced != group.count) {
+      group.clear(List.copyOf(group.givenBack.keySet()));
+      group.workers.values().forEach(worker -> move(worker, group.shardsOf(worker, Status.KEPT)));
+      if (group.shards.values().stream().anyMatch(shard -> shard.status() != Status.RESERVED)) {
+        return grantsAndMoves + freed;
+      }
+      group.announced = group.count;
+      group.report(ShardChange.RESIZED);
+    }
     group.clear(group.givenBack.keySet().stream().filter(this::isRecovered).toList());
     ModelTargets shares = new ModelTargets(group);
     Map<Worker, Integer> targets = now < group.delayEnd ? shares.unchanged() : shares.at(now);

@@ -58,6 +58,9 @@ public final class ModelShards {
         && role.permissions().stream().anyMatch(one -> one.on() == ObjectKind.TREE)) {
       return model.level < 5 ? 5 : 0;
     }
+    if (command instanceof Command.ResizeGroup resize && !resize.keepsTasks()) {
+      return model.level < 10 ? 10 : 0;
+    }
     int needed = command instanceof Command.OfShards shards && needsFifthLevel(shards) ? 5 : 4;
     return model.level < needed && namesShards(command) ? needed : 0;
   }
@@ -73,17 +76,19 @@ public final class ModelShards {
     if (group.count == 0) {
       return new Failure.GroupNotFound();
     }
+    int countBefore = group.count;
     Result result =
         switch (command) {
           case Command.JoinGroup join -> join(group, join);
           case Command.ReleaseShards release -> release(group, release);
-          case Command.ResizeGroup resize -> resize(group, resize.count());
+          case Command.ResizeGroup resize -> resize(group, resize.count(), resize.keepsTasks());
           case Command.RemoveWorker remove -> remove(group, group.workers.get(remove.worker()));
           case Command.GiveBackShards give -> giveBack(group, give);
           case Command.DrainWorkers drain -> drain(group, drain);
           case Command.DeleteGroup _ -> delete(group);
         };
-    boolean hasChanged = model.history.latestRevision() > model.revision();
+    boolean hasChanged =
+        model.history.latestRevision() > model.revision() || group.count != countBefore;
     if (hasChanged && groups.containsKey(group.name)) {
       step(group);
     }
@@ -241,7 +246,7 @@ public final class ModelShards {
     return new Result.ShardsReleased(held.size());
   }
 
-  private Result resize(ModelGroup group, int count) {
+  private Result resize(ModelGroup group, int count, boolean keepsTasks) {
     Failure refusal =
         count > group.count
             ? model.quotaRefusal(group.weight(count) - group.weight(group.count))
@@ -249,8 +254,9 @@ public final class ModelShards {
     if (refusal != null) {
       return refusal;
     }
-    if (count != group.count) {
-      group.count = count;
+    group.count = count;
+    if (keepsTasks && count != group.announced) {
+      group.announced = count;
       group.report(ShardChange.RESIZED);
     }
     return new Result.Done();

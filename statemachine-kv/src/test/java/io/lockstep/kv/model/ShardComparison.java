@@ -30,6 +30,7 @@ final class ShardComparison {
 
   private static void compare(ModelGroup expected, ShardGroup actual, long now) {
     assertEquals(expected.count, actual.count(), "count");
+    assertEquals(expected.announced, actual.announcedCount(), "announced count");
     assertEquals(expected.nextStep, actual.nextStepMillis(), "next step");
     assertEquals(expected.unowned(), actual.unowned().list(), "unowned shards");
     assertEquals(expected.workers.size(), actual.workers().size(), "workers");

@@ -28,7 +28,8 @@ public final class CommandExamples {
         new CommandGenerator(1, Profile.EVERYTHING.withShards())
             .withAllGuards()
             .withUndo()
-            .withHandOvers();
+            .withHandOvers()
+            .withTenthLevel();
     for (int i = 0; i < 40_000; i++) {
       commands.add(generator.next().command());
     }

@@ -90,9 +90,7 @@ public final class CommandGenerator {
     revisions.add(1L);
   }
 
-  /**
-   * Also generates the guards and commands of the third level, which earlier releases cannot read.
-   */
+  /** Adds the guards and commands of the third level, which earlier releases cannot read. */
   public CommandGenerator withAllGuards() {
     allGuards = true;
     return this;
@@ -292,11 +290,16 @@ public final class CommandGenerator {
     return this;
   }
 
-  /**
-   * Adds giving back, draining and delays to the requests for shards. They need the fifth level.
-   */
+  /** Adds giving back, draining and delays of shards, which need the fifth level. */
   public CommandGenerator withHandOvers() {
     shards.addFifthLevel();
+    return this;
+  }
+
+  /** Adds resizes that stop all tasks, and forced releases that name a lease. */
+  public CommandGenerator withTenthLevel() {
+    shards.addTenthLevel();
+    locks.addTenthLevel();
     return this;
   }
 

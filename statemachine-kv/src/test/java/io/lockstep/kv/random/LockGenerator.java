@@ -66,6 +66,8 @@ final class LockGenerator {
   /** Releases, each with the token that the next waiter got if there was one. */
   private final Remembered<LockReleased> releases;
 
+  private boolean forcesLeases;
+
   LockGenerator(SplittableRandom random, Profile profile, Names names) {
     this.random = random;
     this.profile = profile;
@@ -212,7 +214,16 @@ final class LockGenerator {
       return new LockForce(LockName.lock(names.lock()), random.nextInt(100), reason);
     }
     LockGranted grant = grants.recent();
-    return new LockForce(grant.name(), random.nextInt(3) == 0 ? grant.token() : 0, reason);
+    long token = random.nextInt(3) == 0 ? grant.token() : 0;
+    if (!forcesLeases || random.nextBoolean()) {
+      return new LockForce(grant.name(), token, reason);
+    }
+    LeaseId lease = random.nextInt(5) == 0 ? grants.any().lease() : grant.lease();
+    return new LockForce(grant.name(), token, lease, reason);
+  }
+
+  void addTenthLevel() {
+    forcesLeases = true;
   }
 
   private long queueTtl() {

@@ -31,6 +31,7 @@ final class ShardGenerator {
   private final LockGenerator.Names names;
   private final Remembered<ShardTable> tables;
   private boolean fifthLevel;
+  private boolean tenthLevel;
 
   ShardGenerator(SplittableRandom random, LockGenerator.Names names) {
     this.random = random;
@@ -47,6 +48,10 @@ final class ShardGenerator {
     fifthLevel = true;
   }
 
+  void addTenthLevel() {
+    tenthLevel = true;
+  }
+
   Command next() {
     ShardGroup group = group();
     Bytes name = names.invalid() ? unusualName() : group.name();
@@ -55,7 +60,7 @@ final class ShardGenerator {
     }
     return switch (random.nextInt(16)) {
       case 0, 1, 2, 3, 4 -> join(name, group.count());
-      case 5 -> new Command.ResizeGroup(name, count());
+      case 5 -> resize(name, group);
       case 6 -> oneIn(2) ? new Command.DeleteGroup(name) : new Command.RemoveWorker(name, worker());
       case 7, 8 -> new Command.LeaseRevoke(lease(group));
       case 9, 10 -> new Command.Renew(List.of(new Renewal.OfLease(lease(group))));
@@ -73,6 +78,15 @@ final class ShardGenerator {
             delay());
     int count = oneIn(4) ? 0 : oneIn(10) ? count() : presentCount;
     return new Command.JoinGroup(name, count, worker(), options, names.ttl(), random.nextLong());
+  }
+
+  /** Often repeats or takes back a resize that still waits. */
+  private Command resize(Bytes name, ShardGroup group) {
+    int count =
+        group.isResizing() && oneIn(2)
+            ? any(List.of(group.count(), group.previousCount()))
+            : count();
+    return new Command.ResizeGroup(name, count, !tenthLevel || oneIn(2));
   }
 
   private long delay() {

@@ -8,6 +8,7 @@ import io.lockstep.cli.common.Text;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,8 +32,11 @@ public abstract class ReleaseCommand extends AdminCommand {
   @Option(
       names = "--token",
       paramLabel = "TOKEN",
-      description = "End only the grant with this token.")
+      description = "End only the grant with this token. If several holders have it, add --lease.")
   @Nullable Long token;
+
+  @Option(names = "--lease", paramLabel = "ID", description = "End only the grant of this lease.")
+  @Nullable String lease;
 
   /** The word for the kind, in the path and in the command. */
   private final String kinds;
@@ -78,7 +82,8 @@ public abstract class ReleaseCommand extends AdminCommand {
           "the holder of '" + name + "' may still be working: add --force to end its grant");
     }
     String target = "/v1/" + kinds + "/" + ApiRequest.escape(name) + "?force=true";
-    Json result = send(Targets.query(Targets.query(target, "reason", reason), "token", token));
+    target = Targets.query(Targets.query(target, "reason", reason), "token", token);
+    Json result = send(Targets.query(target, "lease", lease));
     long holders = result.number("holders");
     String text =
         holders == 0
@@ -92,12 +97,28 @@ public abstract class ReleaseCommand extends AdminCommand {
     try {
       return delete(target, ApiRequest.Retry.KEYED);
     } catch (LockstepException e) {
-      if (!e.code().equals("not-holder")) {
-        throw e;
-      }
-      String holder = token == null ? "no holder" : "no holder with the token " + token;
-      throw CommandException.refused(
-          "'" + name + "' has " + holder + ": 'lockstep " + kinds + "' shows the holders");
+      throw switch (e.code()) {
+        case "not-holder" ->
+            CommandException.refused(
+                "'%s' has no holder%s: 'lockstep %s' shows the holders"
+                    .formatted(name, selection(), kinds));
+        case "ambiguous-token" ->
+            CommandException.refused(
+                "several holders of '%s' have the token %d: add --lease, which 'lockstep %s show' lists"
+                    .formatted(name, token, kinds));
+        default -> e;
+      };
     }
+  }
+
+  private String selection() {
+    StringJoiner parts = new StringJoiner(" and ", " with ", "").setEmptyValue("");
+    if (token != null) {
+      parts.add("the token " + token);
+    }
+    if (lease != null) {
+      parts.add("the lease " + lease);
+    }
+    return parts.toString();
   }
 }

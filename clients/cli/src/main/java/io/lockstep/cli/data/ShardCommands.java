@@ -88,17 +88,28 @@ public final class ShardCommands {
   @Command(
       description = {
         "Change the number of shards of a group.",
-        "Running workers follow, and new workers give the new count or none. A command that keeps"
-            + " its shard is not restarted, so it keeps its LOCKSTEP_SHARD_COUNT."
+        "All tasks stop, and start again with the new count when the last one has stopped."
+            + " 'lockstep shards GROUP' shows which workers delay that. New workers give the new"
+            + " count or none."
       },
       footer = "Example: lockstep shards resize orders 128")
   public static final class Resize extends OfGroup {
     @Parameters(index = "1", paramLabel = "COUNT", description = "The new number: 1 to 10000.")
     int count;
 
+    @Option(
+        names = "--keep-tasks",
+        description =
+            "Stop only the tasks whose shards end or move. The others keep their"
+                + " LOCKSTEP_SHARD_COUNT, so use it only for work that does not depend on the"
+                + " count.")
+    boolean keepsTasks;
+
     @Override
     protected int run() {
-      Json result = post(target() + ":resize", Json.object().put("count", count), Retry.KEYED);
+      Json body = Json.object().put("count", count);
+      Json result =
+          post(target() + ":resize", keepsTasks ? body.put("keep_tasks", true) : body, Retry.KEYED);
       output().result(result, "'" + group + "' has " + Text.count(count, "shard") + ".");
       return ExitStatus.OK;
     }

@@ -53,6 +53,9 @@ final class ShardOutput {
         notes.add(group.number(field) + " " + field.replace('_', ' '));
       }
     }
+    if (group.has("previous_count")) {
+      notes.add("resizing from " + group.number("previous_count"));
+    }
     if (group.has("starts_in_ms")) {
       notes.add("starts in " + Fields.duration(group, "starts_in_ms"));
     }
@@ -82,7 +85,7 @@ final class ShardOutput {
     if (!group.list("workers").isEmpty()) {
       output.line("");
       output.print(workers(group));
-      group.list("workers").forEach(worker -> printNotes(worker, output));
+      group.list("workers").forEach(worker -> printNotes(group, worker, output));
     }
   }
 
@@ -92,7 +95,9 @@ final class ShardOutput {
       return start + " and no worker, so nobody works on them.";
     }
     String state;
-    if (group.has("starts_in_ms")) {
+    if (group.has("previous_count")) {
+      state = "is resizing from " + Text.count(group.number("previous_count"), "shard");
+    } else if (group.has("starts_in_ms")) {
       state = "starts in " + Fields.duration(group, "starts_in_ms");
     } else if (group.flag("balanced")) {
       state = "is balanced";
@@ -134,8 +139,15 @@ final class ShardOutput {
     }
   }
 
-  private static void printNotes(Json worker, Output output) {
+  private static void printNotes(Json group, Json worker, Output output) {
     String name = "'" + worker.text("worker") + "'";
+    if (group.has("previous_count") && worker.number("owned") > 0) {
+      output.line(
+          name
+              + " delays the resize: it still holds "
+              + Text.count(worker.number("owned"), "shard")
+              + ".");
+    }
     if (worker.number("given_back", 0) > 0) {
       String shards = Text.count(worker.number("given_back"), "shard");
       output.line(name + " has given back " + shards + ": " + worker.text("last_error", ""));

@@ -164,6 +164,11 @@ record ShardGroupRequest(
   }
 
   @Override
+  public void resizeKeepingTasks(int newCount) {
+    post(":resize", Json.object().put("count", newCount).put("keep_tasks", true));
+  }
+
+  @Override
   public Duration removeWorker(String worker) {
     Json body = Json.object().put("worker", Objects.requireNonNull(worker, "worker"));
     return Duration.ofMillis(post(":remove", body).number("expires_in_ms"));

@@ -39,7 +39,7 @@ function successor(view, lock) {
     return "Waiters get the permits that become free.";
   }
   if (lock.holder_count > 1) {
-    return "Holders with other tokens keep the lock.";
+    return "The other holders keep the lock.";
   }
   const next = lock.queue.find((waiter) => !waiter.away);
   if (view === "elections") {
@@ -52,13 +52,17 @@ function Release({ view, name, holder, lock }) {
   const [text, setText] = useState("");
   const reason = fromText(text.trim());
   const { on, held } = KINDS[view];
+  // A lease needs level 10, so the request names it only if another holder may have the token.
+  const mayShareToken = lock.holder_count > lock.holders.length || lock.holders.some(({ token, lease }) => token === holder.token && lease !== holder.lease);
+  const selection = { force: true, token: holder.token, lease: mayShareToken ? holder.lease : undefined };
   return html`
     <${Confirm} title="Release ${label(name)} by force?" verb="Release by force" danger ready=${reason !== ""}
-      line=${command(`${view} release`, [name], { force: true, token: holder.token, reason: reason || "REASON" })}
-      run=${(send) => send("DELETE", nameUrl(`/v1/${view}`, name, { force: true, token: holder.token, reason }))}
+      line=${command(`${view} release`, [name], { ...selection, reason: reason || "REASON" })}
+      run=${(send) => send("DELETE", nameUrl(`/v1/${view}`, name, { ...selection, reason }))}
       conflict="this client no longer has ${held}, so nothing was released" done="${ownerOf(holder)} has lost ${label(name)}.">
       <p><b>${ownerOf(holder)}</b> loses ${held}, but may continue its work until it notices. ${successor(view, lock)}</p>
-      <p>Its work can then overlap with that of the next client, unless the resource refuses the old token ${holder.token}.</p>
+      <p>Its work can then overlap with that of the next client, unless the resource refuses the old token ${holder.token}.
+        ${mayShareToken && "That token stays valid while another holder has it."}</p>
       <${Input} title="Reason, for the history of the ${on} and the audit log" required maxlength="256" value=${text} onChange=${setText} />
     <//>`;
 }

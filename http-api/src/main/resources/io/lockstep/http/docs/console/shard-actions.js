@@ -5,23 +5,30 @@ import { Confirm } from "./dialog.js";
 import { count, number } from "./format.js";
 import { useState } from "./lib/hooks.js";
 import { fromText, label, visible } from "./names.js";
-import { html, Input, Warning } from "./ui.js";
+import { Choices, html, Input, Warning } from "./ui.js";
 
 const COUNT_MAX = 10_000;
+const KEEP_TASKS = "Keep the tasks running";
 
 export const groupUrl = (name) => nameUrl("/v1/shards", name);
 
 export function Resize({ name, group }) {
   const [text, setText] = useState(String(group.count));
+  const [chosen, setChosen] = useState([]);
+  const keepsTasks = chosen.includes(KEEP_TASKS);
   const wanted = /^(\d+|\d+,\d{3})$/.test(text.trim()) ? Number(text.replace(",", "")) : 0;
   const valid = wanted >= 1 && wanted <= COUNT_MAX;
+  const changes = wanted !== group.count || (keepsTasks && group.previous_count !== undefined);
   return html`
-    <${Confirm} title="Resize ${label(name)}?" verb="Resize" danger=${valid && wanted < group.count} ready=${valid && wanted !== group.count}
-      line=${command("shards resize", [name, valid ? String(wanted) : "COUNT"])}
-      run=${(send) => send("POST", `${groupUrl(name)}:resize`, { count: wanted })} done="${label(name)} has ${count(wanted, "shard")}.">
+    <${Confirm} title="Resize ${label(name)}?" verb="Resize" danger=${valid && wanted < group.count} ready=${valid && changes}
+      line=${command("shards resize", [name, valid ? String(wanted) : "COUNT"], { "keep-tasks": keepsTasks })}
+      run=${(send) => send("POST", `${groupUrl(name)}:resize`, { count: wanted, keep_tasks: keepsTasks })} done="${label(name)} has ${count(wanted, "shard")}.">
       <p>The group has ${count(group.count, "shard")}. Running workers follow the change. A worker that starts with the old count is refused.</p>
-      <p>Tasks keep running. If they select their work by <code>hash % count</code>, stop all workers first, or two tasks can do the same work.</p>
+      <p>${keepsTasks
+        ? html`Tasks keep running. Two of them can do the same work if they select it by <code>hash % count</code>.`
+        : "All tasks stop. They start again with the new count when the last one has stopped."}</p>
       <${Input} title="Number of shards, from 1 to ${number(COUNT_MAX)}" inputmode="numeric" required aria-invalid=${!valid} value=${text} onChange=${setText} />
+      <${Choices} title="If the work does not depend on the count" options=${[KEEP_TASKS]} chosen=${chosen} onChange=${setChosen} />
       ${valid && wanted < group.count && html`<${Warning}>The work on ${count(group.count - wanted, "shard")} stops, from number ${wanted} on.<//>`}
     <//>`;
 }

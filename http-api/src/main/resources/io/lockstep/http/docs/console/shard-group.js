@@ -44,6 +44,9 @@ export function GroupState({ group }) {
     return html`<${Badge} tone="accent">starts in ${duration(group.starts_in_ms)}<//>`;
   }
   const badges = unsettled(group);
+  if (group.previous_count !== undefined) {
+    return html`<${Badge} tone="accent">resizing from ${number(group.previous_count)}<//> ${badges}`;
+  }
   return badges.length > 0 ? badges : html`<${Badge} tone=${group.balanced ? "good" : "accent"}>${group.balanced ? "balanced" : "rebalancing"}<//>`;
 }
 

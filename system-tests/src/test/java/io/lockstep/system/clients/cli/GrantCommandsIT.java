@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.cli.Main;
 import io.lockstep.cli.common.Invocation;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
 import io.lockstep.client.Json;
 import io.lockstep.client.Leadership;
@@ -97,6 +98,27 @@ class GrantCommandsIT {
         run("watch", "gc-force", "--kind", "lock", "--from=" + grant.token(), "--count", "2")
             .ok()
             .contains("reason=a & b"));
+  }
+
+  @Test
+  void forcedReleaseOfASharedTokenNeedsTheLease() {
+    Grant writer = client.lock("gc-shared").tryAcquire().orElseThrow();
+    Json reader = Json.object().put("mode", "shared").put("keep", true).put("ttl", "1h");
+    for (int i = 0; i < 3; i++) {
+      client.http().call(ApiRequest.post("/v1/locks/gc-shared:acquire").body(reader));
+    }
+    writer.close();
+    Json holder = run("locks", "show", "gc-shared", "-o", "json").json().list("holders").getFirst();
+    String token = "--token=" + holder.number("token");
+    String lease = "--lease=" + holder.text("lease");
+
+    String error = run("locks", "release", "gc-shared", "--force", "--reason=x", token).failed(1);
+    assertTrue(error.contains("add --lease"), error);
+    assertEquals(
+        List.of("Took 'gc-shared' from 1 holder."),
+        lines("locks", "release", "gc-shared", "--force", "--reason=x", lease));
+    error = run("locks", "release", "gc-shared", "--force", "--reason=x", token, lease).failed(1);
+    assertTrue(error.contains("and the lease " + holder.text("lease")), error);
   }
 
   @Test

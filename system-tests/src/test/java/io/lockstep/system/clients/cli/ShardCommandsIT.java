@@ -25,6 +25,17 @@ class ShardCommandsIT {
   }
 
   @Test
+  void groupNamesTheWorkerThatDelaysAResize() {
+    join("sc/resize", "a");
+    run("shards", "resize", "sc/resize", "5").ok();
+
+    CliRun shown = run("shards", "sc/resize");
+    assertLine("'sc/resize' has 5 shards and 1 worker, and is resizing from 8 shards.", shown);
+    assertLine("'a' delays the resize: it still holds 6 shards.", shown);
+    assertLine("sc/resize 5 .* resizing from 8", run("shards", "--prefix", "sc/resize"));
+  }
+
+  @Test
   void groupShowsItsShardsAsRangesInEachState() {
     String lease = join("sc/states", "a");
     assertLine("a active - 1 6 .* 6 6 0 0-5", run("shards", "sc/states"));
@@ -32,7 +43,8 @@ class ShardCommandsIT {
     assertLine("sc/states 8 1 6 0 0 0 2 yes -", run("shards", "--prefix", "sc/st"));
     assertEquals(1, run("shards", "--prefix=sc/st", "-o", "json").json().list("items").size());
 
-    assertLine("'sc/states' has 5 shards.", run("shards", "resize", "sc/states", "5"));
+    assertLine(
+        "'sc/states' has 5 shards.", run("shards", "resize", "sc/states", "5", "--keep-tasks"));
     assertLine("moving: 5", run("shards", "sc/states", "--stale"));
     run("shards", "delete", "sc/states").failed(1);
 

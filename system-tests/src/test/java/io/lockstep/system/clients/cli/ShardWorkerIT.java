@@ -71,6 +71,32 @@ class ShardWorkerIT {
     }
   }
 
+  /** Each command locks a file for each of its items, so the kernel detects a second owner. */
+  @Test
+  void resizeGivesNoItemTwoOwners() throws Exception {
+    String script =
+        """
+        for ((hash = 0; hash < 6; hash++)); do
+          ((hash % LOCKSTEP_SHARD_COUNT == LOCKSTEP_SHARD)) || continue
+          exec {item}> ../item-$hash
+          flock -n $item || touch ../overlap
+        done
+        echo started $LOCKSTEP_SHARD of $LOCKSTEP_SHARD_COUNT; cat <&8
+        """;
+    try (Job first = awaitStarts(worker(script, "--ttl=1h", "--max=1"), 1);
+        Job second = awaitStarts(worker(script, "--ttl=1h"), 1)) {
+      run("shards", "resize", group, "3").ok();
+
+      awaitStarts(second, 2);
+      awaitStarts(first, 2);
+      awaitStarts(second, 3);
+      String output = first.output() + second.output();
+      assertEquals(
+          List.of("started 0 of 3", "started 1 of 3", "started 2 of 3"),
+          output.lines().filter(line -> line.matches("started . of 3")).sorted().toList());
+    }
+  }
+
   @InGroup(Group.CLIENT_FAULTS)
   @Test
   void childrenThatOutliveTheCommandAreKilledBeforeTheMove() throws Exception {

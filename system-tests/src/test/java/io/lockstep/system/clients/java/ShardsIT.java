@@ -138,6 +138,33 @@ class ShardsIT {
   }
 
   @Test
+  void resizeGivesTheNewCountOnlyToTheTasksAfterIt() throws Exception {
+    CountDownLatch finish = new CountDownLatch(1);
+    ShardGroup group = ls.shards("shards/resized", 1);
+    Worker.start(
+        group,
+        shard -> {
+          try {
+            idle(shard);
+          } finally {
+            finish.await();
+          }
+        });
+    Shard old = started.take();
+
+    group.resize(2);
+
+    try {
+      until(() -> old.stopReason().isPresent());
+      assertEquals(1, old.count());
+      assertEquals(List.of(ShardState.MOVING, ShardState.UNOWNED), states(group));
+    } finally {
+      finish.countDown();
+    }
+    assertEquals(List.of(2, 2), List.of(started.take().count(), started.take().count()));
+  }
+
+  @Test
   void slowTaskDelaysNoOtherShard() throws Exception {
     CountDownLatch finish = new CountDownLatch(1);
     ShardGroup group = ls.shards("shards/slow", 3);
@@ -154,7 +181,7 @@ class ShardsIT {
         });
     until(() -> started.size() == 3);
 
-    group.resize(1);
+    group.resizeKeepingTasks(1);
 
     until(() -> states(group).equals(List.of(ShardState.OWNED, ShardState.MOVING)));
     assertEquals(1, started.take().count());
