@@ -213,6 +213,28 @@ class StarterIT {
   }
 
   @Test
+  void tokenMeansHttpsForAnEndpointWithoutASchemeExceptAtLoopback(@TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("token"), "secret");
+    // The client takes the first spelling of 127.0.0.1 for another host.
+    String other = "[::ffff:127.0.0.1]:" + URI.create(node.endpoint()).getPort();
+    ApplicationContextRunner base =
+        withoutEndpoints.withPropertyValues(
+            "lockstep.endpoints=" + other + "," + URI.create(node.endpoint()).getAuthority());
+    for (ApplicationContextRunner withToken :
+        List.of(
+            base.withPropertyValues("lockstep.auth-token=secret"),
+            base.withPropertyValues("lockstep.auth-token-file=" + file),
+            base.withBean(LockstepTokenSupplier.class, () -> () -> "secret"))) {
+      withToken.run(
+          context ->
+              assertEquals(
+                  List.of("https://" + other, node.endpoint()),
+                  context.getBean(Lockstep.class).http().settings().endpoints()));
+    }
+  }
+
+  @Test
   void clientFollowsTheTokenFileOrTheSupplierBean(@TempDir Path folder) throws Exception {
     Path file = Files.writeString(folder.resolve("token"), "expired");
     HttpServer server = serverThatAcceptsOnly("valid");
