@@ -159,14 +159,19 @@ func TestReleaseAttemptGetsAThirdOfTheGrantsTime(t *testing.T) {
 func TestHTTPSAtAPlainPortSaysToWriteHTTP(t *testing.T) {
 	listener := must(net.Listen("tcp", "127.0.0.1:0"))
 	defer listener.Close()
+	var attempts atomic.Int64
 	go func() {
 		for connection, err := listener.Accept(); err == nil; connection, err = listener.Accept() {
+			attempts.Add(1)
 			io.WriteString(connection, "HTTP/1.1 400 No\r\n\r\n")
 			io.Copy(io.Discard, connection)
 			connection.Close()
 		}
 	}()
-	c := clientOf(t, "https://"+listener.Addr().String(), WithTimeout(2*time.Second))
+	c := clientOf(t, "https://"+listener.Addr().String(), WithTimeout(time.Hour), func(s *config.Config) {
+		// The second attempt is the last.
+		s.Now = func() time.Duration { return time.Duration(attempts.Load()/2) * time.Hour }
+	})
 	if err := errorOf(c.Get(t.Context(), "a")); !strings.Contains(fmt.Sprint(err), "write the endpoint with http://") {
 		t.Fatal(err)
 	}

@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Credentials } from "../src/credentials.js";
-import { readSettings } from "../src/settings.js";
-import { connect, mockEndpoint } from "./support.js";
+import { readSettings, SYSTEM } from "../src/settings.js";
+import { connect } from "./support.js";
 
 test("endpoints in other spellings give the same URLs", () => {
   const settings = readSettings({
@@ -51,8 +53,17 @@ test("a token means HTTPS for an endpoint without a scheme, except at loopback",
 });
 
 test("HTTPS at a plain port says to write http://", async (t) => {
-  const endpoints = `https://${await mockEndpoint(t, (_, response) => response.end())}`;
-  const [{ kv }] = connect(t, { endpoints, timeoutMs: 2000 });
+  const hourMs = 3_600_000;
+  let attempts = 0;
+  const server = createServer().on("connection", () => attempts++);
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close());
+  const options = {
+    endpoints: `https://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    timeoutMs: hourMs,
+    [SYSTEM]: { now: () => (attempts < 2 ? 0 : hourMs) }, // The second attempt is the last.
+  };
+  const [{ kv }] = connect(t, options);
   await assert.rejects(kv.get("a"), /write the endpoint with http:/);
 });
 

@@ -1,6 +1,7 @@
 """Tokens and certificates that change while the client runs."""
 
 import contextlib
+import itertools
 import queue
 import shutil
 import socketserver
@@ -18,15 +19,18 @@ from support import BOUND, TTL, NodeTestCase, ScriptedNode, TestCase, wait_until
 
 class PlainPortTest(TestCase):
     def test_https_at_a_plain_port_says_to_write_http(self):
+        test, attempts = self, itertools.count()
+
         class Refusal(socketserver.StreamRequestHandler):
             def handle(self):
+                test.jumped = 3600 * next(attempts)  # The second attempt is the last.
                 with contextlib.suppress(ConnectionError):
                     self.wfile.write(b"HTTP/1.1 400 No\r\n\r\n")
                     self.rfile.read()
 
         with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Refusal) as server:
             threading.Thread(target=server.serve_forever, daemon=True).start()
-            client = self.connect(f"https://127.0.0.1:{server.server_address[1]}", timeout=2)
+            client = self.connect(f"https://127.0.0.1:{server.server_address[1]}")
             try:
                 with self.assertRaisesRegex(lockstep.UnavailableError, "endpoint with http://"):
                     client.kv.get("a")

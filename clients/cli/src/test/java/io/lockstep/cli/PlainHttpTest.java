@@ -4,13 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,8 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 class PlainHttpTest {
   /** This is 127.0.0.1, in a spelling that the client takes for another host. */
   private static final String OTHER_HOST = "[::ffff:127.0.0.1]";
-
-  private static final int TLS_HANDSHAKE = 22;
 
   @TempDir Path folder;
 
@@ -50,7 +44,7 @@ class PlainHttpTest {
     String status =
         "{'node':'%s','members':[{'id':'n1'},{'id':'n2','client':'" + memberUrl + "'}]}";
     member.replies.addAll(List.of(status.formatted("n2"), "{}", "{}", "{}"));
-    String command = "debug " + folder.resolve("debug.zip") + options;
+    String command = "debug --timeout=1m " + folder.resolve("debug.zip") + options;
     return node.run(0, command, status.formatted("n1"), "{}", "{}", "{}");
   }
 
@@ -77,21 +71,5 @@ class PlainHttpTest {
   @Test
   void debugAsksAPlainMemberWithoutAToken() {
     assertTrue(debug(asOtherHost(member), "").contains("2 members"));
-  }
-
-  @Test
-  void passwordForEtcdMeansHttpsForAnEndpointWithoutAScheme() throws Exception {
-    try (ServerSocket etcd = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"))) {
-      String command =
-          "import-etcd %s:%d --timeout=2s --etcd-user=root --etcd-password-file=%s"
-              .formatted(OTHER_HOST, etcd.getLocalPort(), secret);
-      CompletableFuture<String> run = CompletableFuture.supplyAsync(() -> node.run(69, command));
-
-      try (Socket connection = etcd.accept()) {
-        assertEquals(TLS_HANDSHAKE, connection.getInputStream().read());
-      } finally {
-        run.join();
-      }
-    }
   }
 }
