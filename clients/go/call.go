@@ -29,7 +29,6 @@ type call struct {
 	Request
 	repeatable bool          // A second application does no harm, so it needs no key.
 	isUpkeep   bool          // It renews or releases.
-	isCleanUp  bool          // It ends a lease or grant that its caller has abandoned.
 	isRenewal  bool          // The renewer sends it.
 	isHedge    bool          // It runs beside an unanswered renewal, and has one attempt.
 	isProbe    bool          // Its success moves no other call to its route.
@@ -48,9 +47,6 @@ type call struct {
 }
 
 func (k *call) isWrite() bool { return k.Method != "GET" && k.Method != "HEAD" }
-
-// servesGrant reports whether the call keeps or ends a lease, a grant or a place in a queue.
-func (k *call) servesGrant() bool { return k.isUpkeep || k.isCleanUp || k.Query.Has("ticket") }
 
 func (k *call) outcome() Outcome {
 	if k.maybeApplied && k.isWrite() {
@@ -72,7 +68,7 @@ func (k *call) attemptLimit(timeout, now time.Duration) time.Duration {
 }
 
 func (c *Client) send(ctx context.Context, k *call) (response *Response, err error) {
-	if c.config.MissesTestNode() && !k.servesGrant() {
+	if c.config.MissesTestNode() {
 		return nil, newError("not-the-test-node", NotApplied, "%v", config.ErrNotTheTestNode)
 	}
 	if raw, ok := k.Body.([]byte); ok || k.Body == nil {

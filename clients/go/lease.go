@@ -83,7 +83,7 @@ func (c *Client) create(ctx context.Context, request Request, ttl time.Duration,
 	c.cleanUp(ttl, func() bool {
 		if stored.Lease == "" {
 			question := Request{Method: "GET", Path: "/v1/requests/" + Escape(creation.key)}
-			response, err := c.send(context.Background(), &call{Request: question, isCleanUp: true})
+			response, err := c.send(context.Background(), &call{Request: question})
 			if details(err).Code == "request-not-found" {
 				return c.now() >= arrivalEnd
 			}
@@ -103,7 +103,7 @@ func (c *Client) abandon(ttl time.Duration, ending Request) {
 }
 
 func (c *Client) tryEnd(ending Request) bool {
-	_, err := c.send(context.Background(), &call{Request: ending, repeatable: true, isCleanUp: true})
+	_, err := c.send(context.Background(), &call{Request: ending, repeatable: true})
 	return isSettled(err)
 }
 

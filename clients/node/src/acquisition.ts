@@ -45,9 +45,8 @@ export class Acquisition {
     private readonly options: GrantOptions,
     private readonly outer: Grant[],
   ) {
-    transport.followTestNode(false);
-    const waiting = { signal: options.signal, ofAcquire: true };
-    this.#leases = new Leases(transport, checkTtl(options.ttlMs), waiting);
+    transport.followTestNode();
+    this.#leases = new Leases(transport, checkTtl(options.ttlMs), { signal: options.signal });
     const { owner } = transport.settings;
     const { maxHoldMs, waitMs } = options;
     this.#fields = target.isClaim ? target.fields : { ...target.fields, owner };
@@ -190,7 +189,7 @@ export class Acquisition {
       const request = ticket
         ? { method: "GET", path: target.path, query: { ticket, wait } }
         : { method: "POST", path: target.acquirePath, body, headers: this.#queueHeaders() };
-      return await send(transport, { ...request, waitMs, signal: options.signal, ofAcquire: true });
+      return await send(transport, { ...request, waitMs, signal: options.signal });
     } finally {
       slots?.give();
     }

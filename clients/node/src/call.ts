@@ -31,8 +31,6 @@ export interface Request extends RequestOptions, Waiting {
   /** The deadline of the grant that it releases. */
   grantEnd?: number;
   stream?: boolean;
-  /** It belongs to an acquire that has begun. */
-  ofAcquire?: boolean;
 }
 
 export function send(transport: Transport, request: Request): Promise<Answer> {
@@ -57,7 +55,7 @@ export class Call {
     private readonly transport: Transport,
     private readonly request: Request,
   ) {
-    transport.followTestNode(Boolean(request.purpose ?? request.ofAcquire));
+    transport.followTestNode();
     this.#message = encode(request);
     this.#timeoutMs = request.limitMs ?? transport.settings.timeoutMs;
     this.#end = transport.now() + this.#timeoutMs + this.#message.waitMs;

@@ -70,7 +70,7 @@ export class Leases {
   constructor(
     private readonly transport: Transport,
     private readonly ttlMs: number,
-    private readonly waiting: Waiting & Pick<Request, "ofAcquire">,
+    private readonly waiting: Waiting,
   ) {}
 
   /** The defaults create a lease without a grant. */

@@ -1,5 +1,5 @@
 import { KnownCluster } from "./cluster.js";
-import { closedError, LockstepError, messageOf } from "./errors.js";
+import { closedError, messageOf } from "./errors.js";
 import { Mover } from "./mover.js";
 import { Outage } from "./outage.js";
 import { Pool } from "./pool.js";
@@ -46,18 +46,12 @@ export class Transport {
     this.#credentialsReadAt = this.now();
   }
 
-  /**
-   * Keeps a test away from the cluster of the developer's shell, for the rest of the client's life.
-   * A client that holds a grant or waits for one stays, and sends only what `servesGrant` there.
-   */
-  followTestNode(servesGrant: boolean): void {
+  /** Moves a client without `endpoints` to the latest test node, for the rest of its life. */
+  followTestNode(): void {
     const url = testNodes.at(-1);
     if (!url || url === this.#testNode || !this.settings.isAmbient || this.closed.aborted) return;
-    // Without any response so far, the client is in no queue.
-    if (this.holds.size > 0 && this.cluster.id) {
-      if (this.#testNode === undefined && !servesGrant) throw notTheTestNode();
-      if (this.#testNode === undefined || testNodes.includes(this.#testNode)) return;
-    }
+    // Grants and waits stay on an earlier test node that still runs.
+    if (this.holds.size > 0 && testNodes.includes(this.#testNode ?? "")) return;
     const { endpoints, credentials } = readSettings({
       endpoints: url,
       certificates: "",
@@ -100,12 +94,4 @@ export class Transport {
     this.#open.abort(closedError("unknown"));
     this.pool.close();
   }
-}
-
-function notTheTestNode(): LockstepError {
-  return new LockstepError(
-    "not-the-test-node",
-    "This client holds or awaits a grant in the cluster of LOCKSTEP_ENDPOINTS, so the test kit " +
-      "cannot move it. Use another client in the test, or end the grant before startNode.",
-  );
 }

@@ -82,7 +82,6 @@ class Acquisition(Generic[G]):
         return self._new_grant(self._leases, self._acquire(cleanups, self._wait_max))
 
     def _acquire(self, cleanups: list[Cleanup], wait: float) -> Acquired:
-        self._api.refuse_during_test()
         self._cleanups = cleanups
         if not wait:
             return self._acquire_by(self._api.clock(), 0)
@@ -323,7 +322,6 @@ class Acquisition(Generic[G]):
             deadline=self._deadline,
             awaits_credentials=self._is_waiting,
             cancelled=self._cancelled,
-            of_acquire=True,
         )
         return self._api.call(request, receipt)
 

@@ -43,8 +43,6 @@ class Call:
     """One request with all its attempts."""
 
     def __init__(self, transport: Transport, request: Request, receipt: Receipt) -> None:
-        if not request.continues_work:
-            transport.refuse_during_test()
         self._transport = transport
         self._request = request
         self._receipt = receipt

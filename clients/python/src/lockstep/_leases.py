@@ -4,7 +4,6 @@ import contextlib
 import threading
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import replace
 from typing import TypeVar
 
 from ._api import Api
@@ -69,13 +68,6 @@ class Leases:
         self.api = api
         self._parts = PerProcess(lambda: _Parts(api))
         self._stops = PerProcess(set[Callable[[], None]])
-        api.holdings = self._holdings
-
-    def _holdings(self) -> list[object]:
-        parts = self._parts.get()
-        live = [entry for entry in parts.renewer.entries() if entry.timer.is_live()]
-        holders = [entry.holder and entry.holder() for entry in live]
-        return [*parts.cleaner.acquiring.copy(), *self._stops.get().copy(), *holders]
 
     @property
     def reserve(self) -> Reserve:
@@ -135,7 +127,7 @@ class Leases:
                 if renewals == _RENEWALS_BEFORE_USE_MAX:
                     message = f"{subject} expires before the responses arrive. Use a longer ttl."
                     raise GrantLostError("grant-lost", message)
-                expiry = Expiry.of(self.api.call(replace(renewal.request, of_acquire=True)))
+                expiry = Expiry.of(self.api.call(renewal.request))
                 renewals += 1
         except LockstepError as error:
             error.outcome = "applied"

@@ -30,7 +30,6 @@ class Request:
         purpose: renewals and releases may use the reserved connections, and a clean-up only
             if it gets no socket.
         is_stream: the caller reads the body of a successful response.
-        of_acquire: it belongs to an acquire that has begun.
     """
 
     method: str
@@ -49,12 +48,6 @@ class Request:
     after_close: bool = False
     purpose: Purpose = "call"
     is_stream: bool = False
-    of_acquire: bool = False
-
-    @property
-    def continues_work(self) -> bool:
-        """It keeps or ends a grant, a wait or an open watch."""
-        return self.purpose != "call" or self.of_acquire or self.awaits_credentials
 
     @property
     def needs_key(self) -> bool:

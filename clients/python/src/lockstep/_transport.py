@@ -10,7 +10,7 @@ from ._cluster import KnownCluster
 from ._connection import ConnectionPool
 from ._credentials import CredentialSource
 from ._deadline import Deadline
-from ._errors import LockstepError, Outcome, cancelled, client_closed
+from ._errors import Outcome, cancelled, client_closed
 from ._leader_route import LeaderRoute
 from ._log import Log
 from ._mover import Mover
@@ -26,8 +26,6 @@ class Transport(ABC):
 
     Attributes:
         written_at: the end of the last successful write, on the client's clock.
-        holdings: returns an object for each lease, grant and wait of the client.
-        misses_test_node: a test of the kit runs, and a grant keeps the client in its own cluster.
     """
 
     def __init__(self, settings: Settings) -> None:
@@ -36,8 +34,6 @@ class Transport(ABC):
         self.closed = False
         self.written_at = -math.inf
         self.connections = PerProcess(ConnectionPool)
-        self.holdings: Callable[[], list[object]] = list
-        self.misses_test_node = False
         self.use(settings)
         if settings.is_ambient:
             ambient_clients.add(self)
@@ -78,15 +74,6 @@ class Transport(ABC):
     def check_open(self, outcome: Outcome = "not_applied") -> None:
         if self.closed:
             raise client_closed(outcome)
-
-    def refuse_during_test(self) -> None:
-        if self.misses_test_node:
-            raise LockstepError(
-                "not-the-test-node",
-                "This client holds or awaits a grant in the cluster of LOCKSTEP_ENDPOINTS, so the"
-                " test kit cannot move it. Use another client in the test, or release the grant"
-                " before it.",
-            )
 
     def check_wait(self) -> None:
         """Raises an exception if a wait that sends no request must end."""
