@@ -48,12 +48,12 @@ securityContext: {}
 # true sets no user and no group, so that OpenShift chooses them. auto does so if the cluster has OpenShift's API.
 openShift: auto
 
-# For the jobs that create certificates and restart members.
+# For the jobs that create certificates, create users and restart members.
 jobResources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 512Mi}
 
-# The service account of members, backups and recoveries. It needs no permissions.
+# The service account of members, backups, recoveries and the job for users. It needs no permissions.
 serviceAccount:
   create: false
   # Default: NAME with `create`, and otherwise the default account of the namespace.
@@ -93,7 +93,7 @@ certificates:
   # A job creates the missing secrets, with a CA in NAME-chart-ca. It never changes a secret, and creates none if
   # a member has a certificate of another CA.
   create: true
-  # The users that get a secret NAME-USER-tls.
+  # The users that get a secret NAME-USER-tls. Give each its roles with `lockstep user put`.
   clients: [client]
   days: 3650
   # More DNS names or IPv4 addresses at which clients reach the members.

@@ -28,6 +28,13 @@ for member in $MEMBERS; do
   fi
 done
 
+# A tool that only renders the chart does not notice that the members have got new names, and so empty volumes.
+if [ "$authority" = none ] && [ -n "$OTHER_NAME" ] && call claim.json 404 api/v1 "persistentvolumeclaims/data-$OTHER_NAME-n1-0"; then
+  echo "This namespace has the cluster $OTHER_NAME, and $NAME would be a new one with empty volumes." \
+    "To keep the data, set fullnameOverride=$OTHER_NAME. For a second cluster, set fullnameOverride=$NAME" >&2
+  exit 1
+fi
+
 # Only the stored CA signs, so that a repeated or concurrent job continues with the same one.
 if [ "$authority" = none ]; then
   /opt/lockstep/bin/lockstep certs ca --cluster "$CLUSTER" --dir new-ca > /dev/null

@@ -16,6 +16,13 @@ A dependency without `enabled` may have been installed by chart 0.5.0, which ref
 {{- end }}
 {{- end }}
 
+{{/* The name that a dependency would have with the other value of `enabled`, or nothing if that value does not count. */}}
+{{- define "lockstep.otherName" -}}
+{{- if and (include "lockstep.isDependency" .) (not .Values.fullnameOverride) }}
+{{- include "lockstep.name" (dict "Values" (dict "enabled" (not .Values.enabled)) "Release" .Release "Chart" .Chart "Template" .Template) }}
+{{- end }}
+{{- end }}
+
 {{/* The ids of the first COUNT members, separated by spaces. Argument: COUNT */}}
 {{- define "lockstep.ids" -}}
 {{- range $index := until (int .) }}{{ if $index }} {{ end }}n{{ add1 $index }}{{ end }}

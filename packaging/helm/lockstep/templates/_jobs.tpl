@@ -50,3 +50,34 @@ spec:
   volumes:
     - {name: tmp, emptyDir: {medium: Memory}}
 {{- end }}
+
+{{/* The pod that creates users, with the certificate of n1. Arguments: the context, and a list of NAME=PERMISSION */}}
+{{- define "lockstep.usersPod" -}}
+{{- $top := first . }}
+{{- $name := include "lockstep.name" $top -}}
+metadata: {{- include "lockstep.podMetadata" (list $top (dict "app" (printf "%s.users" $name))) | nindent 2 }}
+spec:
+  restartPolicy: OnFailure
+  {{- include "lockstep.pod" $top | nindent 2 }}
+  containers:
+    - name: lockstep
+      image: {{ include "lockstep.image" $top | quote }}
+      {{- include "lockstep.container" $top | nindent 6 }}
+      command: [tini, -g, --, bash, -c]
+      args:
+        - |
+          {{- $top.Files.Get "files/create-users.bash" | trim | nindent 10 }}
+        - create-users
+        - --endpoints=https://{{ $name }}:8400
+        - --certs=/etc/lockstep/tls
+        - --timeout=5m
+      env:
+        - {name: USERS, value: {{ join " " (last .) | quote }}}
+      resources: {{- $top.Values.jobResources | default dict | toYaml | nindent 8 }}
+      volumeMounts:
+        - {name: tls, mountPath: /etc/lockstep/tls, readOnly: true}
+        - {name: tmp, mountPath: /tmp}
+  volumes:
+    - {name: tls, secret: {secretName: {{ $name }}-n1-tls, defaultMode: 0440}}
+    - {name: tmp, emptyDir: {medium: Memory}}
+{{- end }}

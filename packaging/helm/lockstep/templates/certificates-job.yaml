@@ -14,10 +14,16 @@
 {{- if $missing }}
 {{- $hosts := concat (include "lockstep.hosts" (list . "@member" "@namespace") | splitList ",") ($options.extraHosts | default list) }}
 {{- $variables := dict "CLUSTER" (include "lockstep.certificateCluster" .) "USERS" (join " " $users) "HOSTS" (join "," $hosts) "DAYS" ($options.days | default 3650) }}
+{{- $other := include "lockstep.otherName" . }}
+{{- $_ := set $variables "OTHER_NAME" $other }}
 {{- $pod := include "lockstep.jobPod" (dict "context" . "job" "certificates" "script" "files/create-certificates.bash" "variables" $variables) }}
 {{- $read := dict "apiGroups" (list "") "resources" (list "secrets") "verbs" (list "get") "resourceNames" $secrets }}
 {{- $create := dict "apiGroups" (list "") "resources" (list "secrets") "verbs" (list "create") }}
-{{ include "lockstep.jobAccount" (list (printf "%s-certificates" $name) $read $create) }}
+{{- $account := list (printf "%s-certificates" $name) $read $create }}
+{{- with $other }}
+{{- $account = append $account (dict "apiGroups" (list "") "resources" (list "persistentvolumeclaims") "verbs" (list "get") "resourceNames" (list (printf "data-%s-n1-0" .))) }}
+{{- end }}
+{{ include "lockstep.jobAccount" $account }}
 ---
 apiVersion: batch/v1
 kind: Job

@@ -88,7 +88,9 @@ class HelmChartIT {
     Files.writeString(home.resolve("shop/values.yaml"), Chart.block("lockstep:\n"));
     String template = "helm template shop shop --set lockstep.";
     String objects = user.run(template + "backup.enabled=true,lockstep.prometheus.monitor=true");
-    assertEquals(List.of("shop-lockstep"), distinct("(shop(?!/charts)(?:-\\w+)?)", objects));
+    // The job for certificates looks for a cluster with the other name.
+    String own = objects.replaceAll("OTHER_NAME, value: \"shop\"|- data-shop-n1-0", "");
+    assertEquals(List.of("shop-lockstep"), distinct("(shop(?!/charts)(?:-\\w+)?)", own));
     assertEquals("", user.run(template + "enabled=false").strip());
   }
 

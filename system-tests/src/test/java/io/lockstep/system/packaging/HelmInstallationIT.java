@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
@@ -36,6 +38,7 @@ class HelmInstallationIT {
   private static final String CONTROLLERS =
       "statefulset,job,disruption,persistentvolumeclaim-protection-controller";
   private static final String UPGRADE = block("helm upgrade").strip();
+  private static final String ADMINISTRATOR = block("--roles root").strip();
   private static final String PODS = "kubectl get pods -l app=lockstep -o " + uids();
   private static final String CLAIMS = "kubectl get pvc -l app=lockstep -o " + uids();
   private static final String SECRETS =
@@ -97,7 +100,7 @@ class HelmInstallationIT {
         kubectl create job backup --from=cronjob/other-backup
         kubectl create job restore --from=cronjob/other-restore
         """);
-    awaitPods(5 + 2);
+    awaitPods(5 + 3);
 
     String zones = "{.items[*].spec.affinity.nodeAffinity..values[0]}";
     assertEquals("eu-1a eu-1b 3 eu-1a eu-1b", get("pods -l app=other", zones));
@@ -115,7 +118,7 @@ class HelmInstallationIT {
         get("certificates other-n5 other-backup other-prometheus", "{.items[*].spec.uris[0]}"));
     assertEquals(
         get("certificates", "{.items[*].spec.secretName}").replace(" other-prometheus-tls", ""),
-        get("pods", "{.items[*].spec.volumes[*].secret.secretName}"));
+        get("pods -l app!=other.users", "{.items[*].spec.volumes[*].secret.secretName}"));
     assertEquals("other-prometheus-tls", get("podmonitor other", "{..keySecret.name}"));
     String rules =
         Files.readString(Chart.RULES)
@@ -244,6 +247,30 @@ class HelmInstallationIT {
     assertEquals(before, run(lasting));
     assertEquals(cluster, awaitVoters(3));
     assertEquals("blue", colorAt("n2"));
+
+    assertTrue(run("lockstep auth status").contains("Mode  off"));
+    run(UPGRADE + " --set backup.enabled=true");
+    run(block("create job first-backup"));
+  }
+
+  @Test
+  void newClusterGetsTheUsersOfTheChartAndADeletedOneStaysDeleted() throws Exception {
+    useNamespace("users");
+    String values = " --set members=1,backup.enabled=true,prometheus.monitor=true";
+    run("kubectl apply -f \"$FIXTURES/definitions.yaml\"");
+    run("kubectl wait crd --all --for=condition=established --timeout=2m");
+    run("helm install lockstep lockstep-chart-*.tgz" + values + "; " + AWAIT_READY);
+
+    run(block("create job first-backup"));
+    run(block("mkdir -m 700").replace("lockstep-client-tls", "lockstep-prometheus-tls"));
+    assertTrue(curl("n1", "lockstep", "/metrics").contains("lockstep_raft_term"));
+    fails("lockstep kv get color", "forbidden");
+
+    run(pods.exec(ADMINISTRATOR.replace("put client --roles root", "delete prometheus")));
+    run(UPGRADE + values);
+    run("kubectl wait job -l app=lockstep.users --for=condition=complete --timeout=5m");
+    assertTrue(pods.logs().contains("the role prometheus exists"), pods.logs());
+    fails("lockstep status", "prometheus");
   }
 
   /** Returns the output of the script. */
@@ -270,10 +297,37 @@ class HelmInstallationIT {
     fails("RELEASE=shop WAIT_SECONDS=1 " + RESTART, "Gave up after 1 s");
   }
 
+  /** The value {@code enabled} changes the names of a dependency, and so its volumes. */
+  @ParameterizedTest
+  @CsvSource({
+    "added, members=1, enabled=true, shop",
+    "removed, enabled=true, members=1, shop-lockstep"
+  })
+  void renderedDependencyStartsNoSecondClusterUnderAnotherName(
+      String namespace, String before, String after, String name) throws Exception {
+    useNamespace(namespace);
+    pods.leavePending(pod -> true);
+    run(Chart.parent("lockstep-chart-*.tgz"));
+    String apply =
+        "helm template shop shop --set lockstep.members=1,lockstep.%s | kubectl apply -f -";
+    run(apply.formatted(before) + "; kubectl delete job --all");
+    run("kubectl wait pvc data-" + name + "-n1-0 --for=create --timeout=2m");
+    pods.leavePending(pod -> pod.contains(name + ".certificates"));
+
+    run(apply.formatted(after));
+
+    String phases = "{.items[*].status.phase}";
+    Program.until(
+        "the end of the job", () -> get("pods", phases).matches(".*(Failed|Succeeded).*"));
+    assertEquals("", run("kubectl get secrets -o name"), "members start only with certificates");
+    assertTrue(pods.logs().contains("set fullnameOverride=" + name + "."), pods.logs());
+  }
+
   @Test
   void renderedTrialKeepsItsCertificatesAndGrowsToThreeMembers() throws Exception {
     useNamespace("trial");
     renderAndApply("--set members=1");
+    run(pods.exec(ADMINISTRATOR));
     run(block("mkdir -m 700") + "lockstep kv put color blue");
     String cluster = awaitVoters(1);
     String secrets = run(SECRETS);
@@ -323,6 +377,9 @@ class HelmInstallationIT {
     run(commands.get(1));
     assertEquals("locked\n", run(pods.exec(commands.get(2))));
     run(block("mkdir -m 700"));
+    fails("lockstep kv put color blue", "forbidden");
+    assertTrue(notes.contains(ADMINISTRATOR), notes);
+    run(pods.exec(ADMINISTRATOR));
     awaitAdvertised("lockstep-n1-0.lockstep-peers.default.svc");
     curl("n1", "lockstep.default.svc.cluster.local", "/readyz");
   }
@@ -366,13 +423,7 @@ class HelmInstallationIT {
     run("ls " + pods.volume("data-lockstep-" + survivor + "-0") + "/data-old-*/log");
   }
 
-  /** The user of the backups has only the role of the page. */
   private void backUpAndRestore() throws Exception {
-    List<String> commands = block("role put backup").lines().map(pods::exec).toList();
-    run(String.join("\n", commands));
-    for (String words : List.of("user put client --roles root", "auth mode enforce")) {
-      run(commands.getLast().replace("user put backup --roles backup", words));
-    }
     String upload = "  suspend: true\n  command: [cp, '{}', /var/backups/lockstep/copy]\n";
     Files.writeString(
         home.resolve("values.yaml"), block("backup:\n") + upload, StandardOpenOption.APPEND);
