@@ -1,5 +1,7 @@
 # Three nodes with TLS on one Docker host, for tests. To survive the loss of a machine, a cluster needs three hosts.
 # docs/how-to/install.md has the commands that create the image and the folder tls.
+# A new cluster enforces permissions. After `docker compose up -d`, make the user alice its administrator:
+#   docker compose exec n1 lockstep user put alice --roles root --certs /etc/lockstep/tls --endpoints localhost:8400 --timeout 2m
 name: lockstep
 
 x-node: &node

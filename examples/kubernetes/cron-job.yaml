@@ -34,4 +34,4 @@ spec:
               volumeMounts:
                 - {name: tls, mountPath: /etc/lockstep/tls, readOnly: true}
           volumes:
-            - {name: tls, secret: {secretName: lockstep-client-tls, defaultMode: 0440}}
+            - {name: tls, secret: {secretName: lockstep-report-tls, defaultMode: 0440}}

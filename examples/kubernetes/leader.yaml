@@ -44,4 +44,4 @@ spec:
             - {name: tls, mountPath: /etc/lockstep/tls, readOnly: true}
       volumes:
         - {name: lockstep, emptyDir: {}}
-        - {name: tls, secret: {secretName: lockstep-client-tls, defaultMode: 0440}}
+        - {name: tls, secret: {secretName: lockstep-planner-tls, defaultMode: 0440}}

@@ -126,6 +126,19 @@ class ExamplesTest {
   }
 
   @Test
+  void composeFileMakesTheAdministratorWithTheCertificateAndPortOfAMember() throws Exception {
+    JsonNode variables = yaml("docker/compose.yaml").get(0).at("/services/n1/environment");
+    String command =
+        "n1 lockstep user put alice --roles root --certs %s --endpoints localhost:%s"
+            .formatted(
+                variables.get("LOCKSTEP_TLS").asText(),
+                port(variables.get("LOCKSTEP_CLIENT").asText()));
+    for (String file : List.of("examples/docker/compose.yaml", "packaging/try-release")) {
+      assertTrue(Files.readString(Path.of("..", file)).contains(command), file);
+    }
+  }
+
+  @Test
   void secondComposeFilePublishesZooKeepersPortOfEachNode() throws Exception {
     JsonNode added = yaml("docker/compose.zookeeper.yaml").get(0).get("services");
     List<String> published = new ArrayList<>();

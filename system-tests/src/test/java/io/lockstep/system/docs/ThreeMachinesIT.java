@@ -17,18 +17,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of the pages "Run a cluster on three machines", "Add, remove and replace
- * members", "Back up and restore" and "Restore a cluster" verbatim. The first line of each block
- * names the machine that runs it.
+ * Runs the commands of the pages "Run a cluster on three machines", "Control access", "Add, remove
+ * and replace members", "Back up and restore" and "Restore a cluster" verbatim. The first line of
+ * each block names the machine that runs it.
  */
 @InGroup(Group.PACKAGING)
 class ThreeMachinesIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String RUN = "run-on-three-machines.md";
+  private static final String ACCESS = "control-access.md";
+  private static final String ALERTS = "respond-to-alerts.md";
   private static final String REPLACE = "change-members.md";
   private static final String BACK_UP = "back-up-and-restore.md";
   private static final String RESTORE = "restore.md";
@@ -78,7 +81,11 @@ class ThreeMachinesIT {
       for (String name : List.of(OWN, "n1", "n2", "n3")) {
         start(network.add(name), directory, programs);
       }
-      paste(RUN, "");
+      List<Block> setUp = blocks(RUN, "");
+      int loss = setUp.indexOf(blocks(RUN, "## 5. Test the loss of a machine").getFirst());
+      paste(setUp.subList(0, loss));
+      controlAccess();
+      paste(setUp.subList(loss, setUp.size()));
       start(network.add("n4"), directory, programs);
       install("n4");
       paste(REPLACE, "### Another name");
@@ -93,6 +100,56 @@ class ThreeMachinesIT {
       recover();
       checkLogs();
     }
+  }
+
+  /** Continues in one shell. The page's last steps are for a cluster in the mode off. */
+  private void controlAccess() throws IOException {
+    String[] sections = read(ACCESS).split("## Switch it on in production", 2);
+    String prometheus =
+        """
+        scrape="curl -sS --cacert ca/ca.crt --cert prometheus/tls.crt --key prometheus/tls.key"
+        $scrape -f https://n1.example:8400/metrics > metrics
+        grep -q ^lockstep_raft_term metrics
+        $scrape https://n1.example:8400/v1/kv/color | grep forbidden
+        """;
+    String backup =
+        """
+        lockstep certs user backup
+        lockstep backup run --certs backup --every 1h --to scheduled --once
+        """;
+    machines
+        .get(OWN)
+        .run(
+            String.join(
+                "\n",
+                "exec 2>&1; export LOCKSTEP_TIMEOUT=2m",
+                checkedScript(sections[0]),
+                checkedScript(read(ALERTS)),
+                prometheus,
+                backup,
+                "lockstep auth mode off",
+                checkedScript(sections[1]),
+                "lockstep auth mode trust-loopback"));
+    paste(ACCESS, "## Create the first administrator");
+  }
+
+  /** Joins the {@code shell} blocks. A command must succeed, unless the page shows its output. */
+  private static String checkedScript(String text) {
+    List<String> lines =
+        Pattern.compile("(?s)```shell\n(.*?)```")
+            .matcher(text)
+            .results()
+            .flatMap(block -> block.group(1).lines())
+            .toList();
+    assertFalse(lines.isEmpty(), text);
+    StringBuilder script = new StringBuilder("failed=0\n");
+    for (String line : lines) {
+      script.append(
+          line.startsWith(EXPECTED)
+              ? "grep -F -e \"" + line.substring(EXPECTED.length()) + "\" out; failed=0\n"
+              : "[ $failed = 0 ]; { " + line + "; } > out 2>&1 || failed=1; cat out\n");
+    }
+    return script + "[ $failed = 0 ]";
   }
 
   private void checkLogs() {
@@ -132,7 +189,11 @@ class ThreeMachinesIT {
 
   /** Runs the commands of a page or a section, and compares their output. */
   private void paste(String page, String heading) throws IOException {
-    for (Block block : blocks(page, heading)) {
+    paste(blocks(page, heading));
+  }
+
+  private void paste(List<Block> blocks) {
+    for (Block block : blocks) {
       for (String place : block.places()) {
         String said = machines.get(place).run(block.script());
         for (String expected : block.answers()) {
@@ -204,9 +265,13 @@ class ThreeMachinesIT {
     }
   }
 
+  private static String read(String page) throws IOException {
+    return Files.readString(ROOT.resolve("docs/how-to").resolve(page));
+  }
+
   /** Returns the blocks below {@code heading}, or all blocks of the page if it is empty. */
   private static List<Block> blocks(String page, String heading) throws IOException {
-    String text = Files.readString(ROOT.resolve("docs/how-to").resolve(page));
+    String text = read(page);
     if (!heading.isEmpty()) {
       String below = text.split(heading + "\n", 2)[1];
       String level = heading.substring(0, heading.indexOf(' '));

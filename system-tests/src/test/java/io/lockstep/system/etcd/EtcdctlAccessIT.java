@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
+import io.lockstep.system.harness.ManualRoles;
+import io.lockstep.system.harness.ProcessCertificates;
 import io.lockstep.system.harness.Program;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -12,7 +14,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An unchanged etcdctl against three nodes with TLS. Only etcdctl creates the users and roles. */
+/**
+ * An unchanged etcdctl against three nodes with TLS. A new cluster needs no {@code auth enable}.
+ */
 class EtcdctlAccessIT {
   private static final String DENIED = "etcdserver: permission denied";
 
@@ -20,7 +24,7 @@ class EtcdctlAccessIT {
   private static Cluster cluster;
   private static Etcdctl anonymous;
   private static Etcdctl member;
-  private static Etcdctl app;
+  private static Etcdctl web;
 
   @BeforeAll
   static void start() throws Exception {
@@ -29,17 +33,16 @@ class EtcdctlAccessIT {
     Etcdctl etcdctl = new Etcdctl(folder, cluster.endpoints());
     anonymous = etcdctl.with("--cacert=" + folder.resolve("alice/ca.crt"));
     member = etcdctl.withCertificate(folder.resolve("n1"));
-    app = anonymous.with("--user=app:secret");
+    web = anonymous.with("--user=web:secret");
     member.run("user add root:top-secret");
     member.run("user grant-role root root");
-    member.run("auth enable");
     Etcdctl root = anonymous.with("--user=root:top-secret");
-    root.run("role add app");
-    root.run("role grant-permission app readwrite app/ --prefix");
-    root.run("user add app:secret");
-    root.run("user grant-role app app");
-    root.run("user add alice --no-password");
-    root.run("user grant-role alice app");
+    root.run("role add web");
+    root.run("role grant-permission web readwrite web/ --prefix");
+    root.run("user add web:secret");
+    root.run("user grant-role web web");
+    ManualRoles.create("use-etcdctl.md", folder, folder.resolve("nodes/n1"));
+    ProcessCertificates.issueToUser(folder.resolve("app"), "app");
   }
 
   @AfterAll
@@ -51,47 +54,50 @@ class EtcdctlAccessIT {
 
   @Test
   void passwordGivesOnlyThePermissionsOfTheRole() throws Exception {
-    assertEquals("OK", app.run("put app/a 1"));
-    app.start("put other 1").failsWith(DENIED);
-    app.start("user list").failsWith(DENIED);
-    try (Program watch = app.start("watch other")) {
+    assertEquals("OK", web.run("put web/a 1"));
+    web.start("put other 1").failsWith(DENIED);
+    web.start("user list").failsWith(DENIED);
+    try (Program watch = web.start("watch other")) {
       watch.failsWith(DENIED);
     }
   }
 
   @Test
-  void certificateGivesOnlyThePermissionsOfTheRole() throws Exception {
-    Etcdctl alice =
-        new Etcdctl(folder, cluster.endpoints()).withCertificate(folder.resolve("alice"));
+  void certificateGivesOnlyThePermissionsOfThePagesRole() throws Exception {
+    Etcdctl app = new Etcdctl(folder, cluster.endpoints()).withCertificate(folder.resolve("app"));
+    String lease = app.run("lease grant 600").split(" ", -1)[1];
 
-    assertEquals("OK", alice.run("put app/b 1"));
-    alice.start("get other").failsWith(DENIED);
+    assertEquals("OK", app.run("put app/owner me --lease=" + lease));
+    assertTrue(app.run("lease timetolive --keys " + lease).contains("app/owner"));
+    assertEquals("acquired", app.run("lock app/job --ttl=60 echo acquired"));
+    app.start("get other").failsWith(DENIED);
+    app.start("member list").failsWith(DENIED);
   }
 
   @Test
   void wrongOrMissingPasswordIsRefused() throws Exception {
-    anonymous.with("--user=app:wrong").start("get app/a").failsWith("authentication failed");
-    anonymous.start("get app/a").failsWith("etcdserver: user name is empty");
+    anonymous.with("--user=web:wrong").start("get web/a").failsWith("authentication failed");
+    anonymous.start("get web/a").failsWith("etcdserver: user name is empty");
   }
 
   @Test
   void roleForKeysAlsoAllowsTheMemberListAndTheStatus() throws Exception {
-    assertEquals(3, app.json("member list").path("members").size());
-    assertEquals(3, app.json("endpoint status").size());
+    assertEquals(3, web.json("member list").path("members").size());
+    assertEquals(3, web.json("endpoint status").size());
     assertTrue(member.run("auth status").startsWith("Authentication Status: true"));
   }
 
   @Test
   void loginAndLockOutliveTheLeader() throws Exception {
-    try (Program holder = app.start("lock app/job --ttl=60")) {
-      holder.awaitOutput("app/job/");
+    try (Program holder = web.start("lock web/job --ttl=60")) {
+      holder.awaitOutput("web/job/");
       String key = holder.output().strip();
 
       member.killLeader(cluster);
 
-      assertEquals(key, app.run("get app/job/ --prefix --keys-only"));
+      assertEquals(key, web.run("get web/job/ --prefix --keys-only"));
       holder.stop().ok();
-      assertEquals("acquired", app.run("lock app/job --ttl=60 echo acquired"));
+      assertEquals("acquired", web.run("lock web/job --ttl=60 echo acquired"));
     } finally {
       cluster.restartKilled();
     }

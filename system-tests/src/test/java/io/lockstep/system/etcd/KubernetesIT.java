@@ -10,15 +10,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.system.harness.ClientCluster;
-import io.lockstep.system.harness.Launcher;
+import io.lockstep.system.harness.ManualRoles;
+import io.lockstep.system.harness.ProcessCertificates;
 import io.lockstep.system.harness.Program;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** An unchanged Kubernetes control plane on three nodes with TLS and permissions. */
+/** An unchanged Kubernetes control plane on three nodes with TLS, with the role of its page. */
 @Timeout(300)
 @Isolated("the API server fills both processors")
 class KubernetesIT {
@@ -44,34 +41,17 @@ class KubernetesIT {
     ControlPlane.assumeInstalled();
     Program.assumeInstalled(Etcdctl.PROGRAM);
     kubernetes = new ControlPlane(folder);
-    cluster = ClientCluster.startWithTls(folder, 3);
+    cluster = ClientCluster.startClosed(folder, 3);
     etcdctl = new Etcdctl(folder, cluster.endpoints()).withCertificate(folder.resolve("n1"));
-    enforcePermissions();
+    ManualRoles.create("replace-etcd-in-kubernetes.md", folder, folder.resolve("nodes/n1"));
+    ProcessCertificates.issueToUser(folder.resolve("kube-apiserver"), "kube-apiserver");
     kubernetes.start(
         cluster.endpoints(),
-        "--etcd-cafile=alice/ca.crt",
-        "--etcd-certfile=alice/tls.crt",
-        "--etcd-keyfile=alice/tls.key",
+        "--etcd-cafile=kube-apiserver/ca.crt",
+        "--etcd-certfile=kube-apiserver/tls.crt",
+        "--etcd-keyfile=kube-apiserver/tls.key",
         "--etcd-compaction-interval=3s",
         "--event-ttl=5s");
-  }
-
-  /** Gives the API server only the role from the documentation. */
-  private static void enforcePermissions() throws Exception {
-    String page = Files.readString(Path.of("../docs/how-to/replace-etcd-in-kubernetes.md"));
-    Matcher role = Pattern.compile("(?m)^lockstep (role put kubernetes .*)").matcher(page);
-    assertTrue(role.find());
-    administer(role.group(1).replace("'", ""));
-    administer("user put alice --roles kubernetes");
-    administer("auth mode enforce");
-  }
-
-  private static void administer(String command) throws Exception {
-    String line =
-        command + " --certs n1 --timeout 2m --endpoints " + cluster.endpoints().getFirst();
-    try (Program program = new Program(folder, Launcher.PATH, List.of(line.split(" ")))) {
-      program.ok();
-    }
   }
 
   @AfterAll

@@ -12,6 +12,8 @@ import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.EtcdServer;
 import io.lockstep.system.harness.Launcher;
+import io.lockstep.system.harness.ManualRoles;
+import io.lockstep.system.harness.ProcessCertificates;
 import io.lockstep.system.harness.Program;
 import java.io.IOException;
 import java.net.URI;
@@ -45,7 +47,7 @@ class KubernetesImportIT {
   void controlPlaneContinuesWithAllObjectsAndHigherVersions() throws Exception {
     ControlPlane.assumeInstalled();
     Program.assumeInstalled(ETCD);
-    try (Cluster cluster = ClientCluster.start(folder, 3);
+    try (Cluster cluster = ClientCluster.startClosed(folder, 3);
         EtcdServer etcd = new EtcdServer(ETCD, folder);
         ControlPlane kubernetes = new ControlPlane(folder)) {
       URI source = URI.create(etcd.url());
@@ -66,12 +68,19 @@ class KubernetesImportIT {
         kubernetes.kill();
         importing.stop().ok();
       }
-      Etcdctl target = new Etcdctl(folder, cluster.endpoints());
+      Etcdctl target =
+          new Etcdctl(folder, cluster.endpoints()).withCertificate(folder.resolve("n1"));
       String keys = "get / --prefix --keys-only";
       assertEquals(new Etcdctl(folder, List.of(source)).run(keys), target.run(keys));
       etcd.stop();
 
-      kubernetes.start(cluster.endpoints());
+      ManualRoles.create("replace-etcd-in-kubernetes.md", folder, folder.resolve("nodes/n1"));
+      ProcessCertificates.issueToUser(folder.resolve("kube-apiserver"), "kube-apiserver");
+      kubernetes.start(
+          cluster.endpoints(),
+          "--etcd-cafile=kube-apiserver/ca.crt",
+          "--etcd-certfile=kube-apiserver/tls.crt",
+          "--etcd-keyfile=kube-apiserver/tls.key");
 
       assertTrue(objects.equals(objects(kubernetes)), "the objects have changed");
       assertTrue(version(kubernetes.get(CORE + "configmaps/large")) > lastVersion);
@@ -98,6 +107,7 @@ class KubernetesImportIT {
 
   private Program startImport(URI source, Cluster cluster) throws IOException {
     String endpoints = "--endpoints=" + Etcdctl.commaSeparated(cluster.endpoints());
-    return new Program(folder, Launcher.PATH, List.of("import-etcd", source.toString(), endpoints));
+    return new Program(
+        folder, Launcher.PATH, List.of("import-etcd", source.toString(), "--certs=n1", endpoints));
   }
 }

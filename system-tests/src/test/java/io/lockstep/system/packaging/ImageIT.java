@@ -143,7 +143,7 @@ class ImageIT {
         sh -c 'cat work; :' lockstep elect x -- node app.js &
         sh -c "$CHECK" > work
         start='lockstep node --id n1 --client 0.0.0.0:9000 --peer 127.0.0.1:1500'
-        start+=' --cluster n1=127.0.0.1:1500 --data'
+        start+=' --cluster n1=127.0.0.1:1500 --initial-auth-mode off --data'
         mkdir -m 0 closed
         $start closed/data 2>&1 | grep -o 'user 12345'
         $start data > log 2>&1 &

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.ManualRoles;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.Tools;
 import java.io.IOException;
@@ -143,6 +144,7 @@ class LockstepRunIT {
   void cronJobOfTheExampleRunsItsCommand() throws Exception {
     createRootAndNode();
     JsonNode pod = example("cron-job.yaml").at("/spec/jobTemplate/spec/template/spec");
+    useRoleOfThePage(pod);
 
     assertLinesMatch(Stream.of("report \\d+"), start(pod, "10.0.0.7").ok().lines());
     assertTrue(lockstep("jobs show report").contains("0 3 * * *"));
@@ -152,6 +154,7 @@ class LockstepRunIT {
   void standbyOfTheExampleHasNoProbeAndTakesOver() throws Exception {
     createRootAndNode();
     JsonNode pod = example("leader.yaml").at("/spec/template/spec");
+    useRoleOfThePage(pod);
     assertFalse(pod.toString().contains("Probe"), "the command does not run on a standby");
     List<String> init = words(pod.at("/initContainers/0/command"));
     user.set("FROM", "root" + init.get(1)).set("TO", "root" + init.get(2));
@@ -168,6 +171,18 @@ class LockstepRunIT {
 
     standby.awaitOutput("planner ");
     assertTrue(lockstep("elections show planner").contains("10.0.0.8:9000"));
+  }
+
+  /** Mounts the certificate of the user whose secret the pod names. */
+  private void useRoleOfThePage(JsonNode pod) throws IOException, InterruptedException {
+    ManualRoles.create("run-in-a-container.md", home, home.resolve("data"));
+    String secret = pod.findValue("secretName").asText();
+    user.set("NAME", secret.replaceFirst("lockstep-(.*)-tls", "$1"));
+    user.run(
+        """
+        "$SERVER/bin/lockstep" certs user "$NAME"
+        install -m 644 "$NAME"/* root/etc/lockstep/tls
+        """);
   }
 
   private static JsonNode example(String name) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.Launcher;
+import io.lockstep.system.harness.ManualRoles;
 import io.lockstep.system.harness.ProcessCertificates;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.Tools;
@@ -34,6 +35,9 @@ class MoveFromZooKeeperIT {
   private static final Path PAGE =
       Launcher.PATH.getParent().resolveSibling("docs/how-to/move-from-zookeeper.md");
 
+  private static final String OTHER_WARNING =
+      "(?!.*(enforces permissions|has such a user)).*warning.*";
+
   private static final String KAZOO =
       """
       import sys
@@ -51,15 +55,15 @@ class MoveFromZooKeeperIT {
       Tools.skip("install python3-kazoo");
     }
     Installation installation = Installation.ofArchive(folder.resolve("lockstep"));
-    ProcessCertificates.issueToUser(folder.resolve("operator"), ProcessCertificates.USER);
+    ProcessCertificates.issueToUser(folder.resolve("operator"), "operator");
     String[] setting = lineOfPage("zookeeper-plain=").split("=", 2);
     try (RealZooKeeper real = RealZooKeeper.start(folder.resolve("zookeeper"));
         FaultyCluster cluster = FaultyCluster.of(3, folder, HostLinks.create(folder), 1)) {
       cluster.prepareEach(
           node -> node.release(installation).argument("--" + setting[0], setting[1]));
       cluster.local.startAll();
-      cluster.local.addAdministrator();
-      cluster.local.addUserOfTree("app", "secret");
+      Files.writeString(folder.resolve("password"), "secret");
+      ManualRoles.create(PAGE.getFileName().toString(), folder, cluster.nodes.getFirst().data);
       assertEquals("/hbase/jobs/n0000000000", curator(real.connectString()));
       assertEquals("/hbase/jobs/n0000000001", kazoo(folder, real.connectString()));
 
@@ -76,7 +80,9 @@ class MoveFromZooKeeperIT {
                 Path.of(installation.launcher()),
                 Stream.of(command.split(" ", -1)).skip(1).toList())) {
           run.ok();
-          assertFalse(run.errors().contains("warning"), run.errors());
+          // The import reminds of the roles, and finds no other difference.
+          assertFalse(
+              run.errors().lines().anyMatch(line -> line.matches(OTHER_WARNING)), run.errors());
         }
       }
 

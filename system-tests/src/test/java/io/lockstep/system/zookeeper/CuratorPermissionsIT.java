@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.conformance.Await;
 import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.ManualRoles;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +27,7 @@ import org.apache.zookeeper.KeeperException.NoAuthException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Curator works with a role for its own subtree, in a cluster where anonymous has no rights. */
+/** Curator works with the role of its page, and with one for a deeper subtree, on a new cluster. */
 @InGroup(Group.SERVER)
 class CuratorPermissionsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -41,14 +43,18 @@ class CuratorPermissionsIT {
           node,
           "/v1/roles/app",
           "{'permissions':[{'on':'tree','prefix':'/apps/app/','may':['read','write']}]}");
-      Curl.administrate(node.data, "POST", "/v1/auth", "{\"mode\":\"enforce\"}");
+      Files.writeString(directory.resolve("password"), "of billing");
+      ManualRoles.create("use-zookeeper-clients.md", directory, node.data);
 
       try (CuratorFramework boss = connect(node, "boss");
-          CuratorFramework app = connect(node, "app")) {
+          CuratorFramework app = connect(node, "app");
+          CuratorFramework billing = connect(node, "billing")) {
         boss.create().creatingParentsIfNeeded().forPath("/apps/app2");
         app.create().creatingParentsIfNeeded().forPath("/apps/app/a/b");
         assertEquals(0, app.getConfig().forEnsemble().length);
         useRecipes(app.usingNamespace("apps/app/recipes"));
+        useRecipes(billing.usingNamespace("billing"));
+        assertThrows(NoAuthException.class, () -> billing.getChildren().forPath("/apps"));
 
         assertThrows(NoAuthException.class, () -> app.getData().forPath("/apps/app2"));
         assertThrows(

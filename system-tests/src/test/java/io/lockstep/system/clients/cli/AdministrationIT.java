@@ -257,41 +257,6 @@ class AdministrationIT {
     assertHas(atSocket("user", "get", "ci:job").failed(1), "name-not-found");
   }
 
-  /** The page changes the mode of permissions, so it cannot share a cluster with other pages. */
-  @Test
-  void commandsOfThePageOnAccessPrintTheDocumentedOutput(@TempDir Path work) throws Exception {
-    String page = Files.readString(LAUNCHER.resolveSibling("../docs/how-to/control-access.md"));
-    List<String> lines =
-        Pattern.compile("(?s)```shell\n(.*?)```")
-            .matcher(page)
-            .results()
-            .flatMap(block -> block.group(1).lines())
-            .toList();
-    assertFalse(lines.isEmpty());
-    // A command must succeed, unless the page shows its output.
-    StringBuilder script = new StringBuilder("set -e; failed=0\n");
-    for (String line : lines) {
-      script.append(
-          line.startsWith("#=> ")
-              ? "grep -F -e '" + line.substring(4) + "' out; failed=0\n"
-              : "[ $failed = 0 ]; " + line + " > out 2>&1 || failed=1; cat out\n");
-    }
-    Path log = work.resolve("log");
-    ProcessBuilder shell = new ProcessBuilder("bash", "-c", script + "exit $failed");
-    shell.environment().keySet().removeIf(name -> name.startsWith("LOCKSTEP_"));
-    shell.environment().merge("PATH", LAUNCHER.getParent() + ":", (path, bin) -> bin + path);
-    shell
-        .environment()
-        .putAll(
-            Map.of(
-                "LOCKSTEP_ENDPOINTS", cluster.endpoints().get(0).toString(),
-                "LOCKSTEP_TIMEOUT", "90s",
-                "XDG_CONFIG_HOME", work.toString(),
-                "S", folder.resolve("nodes/n1/admin.sock").toString()));
-    shell.directory(work.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
-    assertEquals(0, shell.start().waitFor(), Files.readString(log));
-  }
-
   @Test
   void roleSurvivesARoundTripThroughAFile() throws Exception {
     String role =

@@ -12,13 +12,11 @@ import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.Leadership;
 import io.lockstep.client.Lockstep;
-import io.lockstep.client.Permission;
-import io.lockstep.client.Permission.Kind;
-import io.lockstep.client.Permission.Verb;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.ManualRoles;
 import io.lockstep.system.harness.Program;
 import java.io.IOException;
 import java.net.URI;
@@ -58,7 +56,7 @@ final class Installation implements AutoCloseable {
     prefix = system + "/shop/";
     classes = TOP.resolve("clients/" + system + "/target/test-classes");
     linkJars();
-    cluster = ClientCluster.startWithTls(home, 3);
+    cluster = ClientCluster.startClosed(home, 3);
     admin =
         Lockstep.builder()
             .environment(Map.of())
@@ -67,7 +65,7 @@ final class Installation implements AutoCloseable {
             .timeout(Program.BOUND)
             .withoutLogging()
             .build();
-    enforcePermissions();
+    createUser();
   }
 
   private void linkJars() throws IOException, InterruptedException {
@@ -98,20 +96,13 @@ final class Installation implements AutoCloseable {
   }
 
   /** Writes the file {@code token} and the folder {@code certs}. */
-  private void enforcePermissions() throws IOException {
+  private void createUser() throws IOException, InterruptedException {
+    ManualRoles.create("run-" + system + ".md", home, home.resolve("nodes/n1"));
     AccessControl access = admin.admin().access();
-    access.putRole(
-        system,
-        List.of(
-            Permission.onPrefix(Kind.KEY, prefix, Verb.READ, Verb.WRITE),
-            Permission.onPrefix(Kind.ELECTION, prefix, Verb.WRITE),
-            Permission.onAll(Kind.LEASE, Verb.WRITE)));
-    access.putUser(system, List.of(system));
     access.putUser("alice", List.of("root"));
     Files.writeString(home.resolve("token"), access.newToken(system).issue().secret());
     Files.copy(
         home.resolve("n1/ca.crt"), Files.createDirectory(home.resolve("certs")).resolve("ca.crt"));
-    access.setMode(AccessControl.Mode.ENFORCE);
   }
 
   String endpoints() {
