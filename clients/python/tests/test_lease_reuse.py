@@ -147,7 +147,7 @@ class ReuseTest(ReuseTestCase):
             self.assertNotEqual(lease, lease_of(grant))
 
     def test_lease_is_not_reused_after_doubt(self):
-        with self.after_wait() as doubted:
+        with self.assert_code("grant-in-doubt"), self.after_wait() as doubted:
             self.proxy.refuse = ":renew"
             self.jumped += 0.8 * TTL
             self.assertTrue(doubted.stop.is_set())
