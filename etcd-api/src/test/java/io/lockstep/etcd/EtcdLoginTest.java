@@ -1,10 +1,13 @@
 package io.lockstep.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.auth.BearerToken;
+import io.lockstep.http.auth.Caller;
+import io.lockstep.http.auth.Permissions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
@@ -17,6 +20,7 @@ import io.lockstep.kv.command.AccessChange.AddToken;
 import io.lockstep.kv.command.AccessChange.PutUser;
 import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
 import io.lockstep.testing.Group;
@@ -94,7 +98,7 @@ class EtcdLoginTest {
 
   private long hoursLeft(String id) {
     KvView view = node.coordinator.view();
-    long until = Objects.requireNonNull(app().token(id)).untilMillis();
+    long until = view.access().expiryOf(Objects.requireNonNull(app().token(id)));
     return Math.round((double) (until - view.clusterTimeMillis()) / HOUR_MILLIS);
   }
 
@@ -195,6 +199,44 @@ class EtcdLoginTest {
     assertEquals(401, http.post("/v3/kv/put", KEY, client).status());
     write(administrator);
     assertEquals(401, http.post("/v3/kv/put", KEY, client).status());
+  }
+
+  @Test
+  void loginThatExpiredWhileClusterTimeStoodStillIsNeitherAcceptedNorExtended() throws Exception {
+    String client = loginToken("old", 2 * HOUR_MILLIS);
+    node.wallMillis = System.currentTimeMillis() + 3 * HOUR_MILLIS;
+    assertEquals(401, http.post("/v3/kv/range", KEY, client).status());
+    write(administrator);
+    node.wallMillis = 0;
+    assertEquals(401, http.post("/v3/kv/range", KEY, client).status());
+    assertEquals(401, http.post("/v3/kv/put", KEY, client).status());
+  }
+
+  /** Another node, whose clocks are behind, would accept the token while the state has it. */
+  @Test
+  void tokenThatOnlyTheClockOfANodeRefusesLeavesTheState() throws Exception {
+    String client = loginToken("old", 2 * HOUR_MILLIS);
+    Runnable resume = node.pauseApplying();
+    node.wallMillis = System.currentTimeMillis() + 3 * HOUR_MILLIS;
+    Permissions permissions = new Permissions(node.coordinator);
+    Caller caller = Caller.of(new Principal("app", "old"), "token");
+    assertFalse(permissions.isKnown(() -> caller, node.coordinator.view()));
+    node.wallMillis = 0;
+    assertFalse(permissions.isKnown(() -> caller, node.coordinator.view()));
+    resume.run();
+    Waiting.until(
+        "the state refuses it",
+        () -> !node.coordinator.view().authorization(caller.principal().text()).isKnown());
+    assertEquals(401, http.post("/v3/kv/range", KEY, client).status());
+  }
+
+  @Test
+  void idleClusterRecordsTheExpiryOfATokenThatNobodyUses() {
+    loginToken("idle", 1);
+    long until =
+        node.coordinator.view().access().expiryOf(Objects.requireNonNull(app().token("idle")));
+    Waiting.until(
+        "the log has the time", () -> node.coordinator.view().clusterTimeMillis() > until);
   }
 
   @Test

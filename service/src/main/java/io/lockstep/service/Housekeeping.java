@@ -192,15 +192,16 @@ final class Housekeeping {
 
   /**
    * Whether an expiry would get too early a time. Without commands, the times of revisions follow
-   * cluster time, which stops while the cluster has no leader.
+   * cluster time, which stops while the cluster has no leader. Tokens cause no empty entries, so
+   * only a command records their age on an idle cluster.
    */
   private boolean isRevisionClockBehind(KvView view) {
     RevisionClock clock = view.events().clock();
-    return clock.isSet()
-        && view.metrics().nextDueMillis() != Long.MAX_VALUE
+    long now = view.clusterTimeMillis();
+    return (view.metrics().nextDueMillis() != Long.MAX_VALUE
+            || view.access().mayHaveExpiryAfter(now))
         && parts.raft().status().lastLog().index() == view.appliedIndex()
-        && WallClock.millis(parts.wallMillis()) - clock.wallMillisAt(view.clusterTimeMillis())
-            > CLOCK_LAG_MILLIS_MAX;
+        && clock.lagMillis(WallClock.millis(parts.wallMillis()), now) > CLOCK_LAG_MILLIS_MAX;
   }
 
   /**

@@ -71,16 +71,16 @@ public final class LoginTokens {
 
   /** Extends a login token that a client has just used, if that is due. Does not wait for it. */
   void used(String user, AccessToken token, boolean isSoonReplaced) {
-    RaftStatus status = coordinator.status();
-    if (status.confirmedAtNanos() == RaftStatus.NEVER) {
+    if (coordinator.status().confirmedAtNanos() == RaftStatus.NEVER) {
       return;
     }
-    // The time of the state is not enough, because it stands still while the log gets no entries.
-    long ageNanos = coordinator.clock().nanoTime() - status.confirmedAtNanos();
-    long now = status.confirmedClusterTimeMillis() + TimeUnit.NANOSECONDS.toMillis(ageNanos);
-    long remaining = token.untilMillis() - now;
-    if (remaining >= 0 && (remaining < REMAINING_MILLIS_MIN || isSoonReplaced && beginPause())) {
-      extend(coordinator.view(), user, token);
+    KvView view = coordinator.view();
+    long remaining = view.access().expiryOf(token) - TokenExpiry.now(coordinator, view);
+    // An extension must end before the token does, because a node may refuse the token from then
+    // on.
+    boolean isInTime = remaining > TimeUnit.NANOSECONDS.toMillis(SUBMIT_NANOS);
+    if (isInTime && (remaining < REMAINING_MILLIS_MIN || isSoonReplaced && beginPause())) {
+      extend(view, user, token);
     }
   }
 

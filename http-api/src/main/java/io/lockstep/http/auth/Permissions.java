@@ -2,13 +2,10 @@ package io.lockstep.http.auth;
 
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
-import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
-import io.lockstep.raft.RaftStatus;
 import io.lockstep.service.Coordinator;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Permissions {
   private final Coordinator coordinator;
+  private final TokenExpiry expiry;
 
   public Permissions(Coordinator coordinator) {
     this.coordinator = coordinator;
+    this.expiry = new TokenExpiry(coordinator);
   }
 
   /** Whether {@code check} is enforced, and the client is unknown or lacks a permission. */
@@ -63,33 +62,9 @@ public final class Permissions {
       return "the token has expired: get a new one from its issuer";
     }
     Principal principal = caller.principal();
-    return principal.token().isEmpty()
-            || principal.isAnonymous()
-            || isValidNow(view, principal.text())
+    return principal.token().isEmpty() || principal.isAnonymous() || expiry.isValid(view, principal)
         ? null
         : Caller.UNKNOWN.tokenRefusal();
-  }
-
-  /**
-   * Whether a token of the cluster exists and has not expired. The time of {@code view} is not
-   * enough to decide this, because it stands still while the log gets no entries.
-   */
-  private boolean isValidNow(KvView view, String principal) {
-    if (view.access().rights(principal, AccessToken.FOREVER).isKnown()) {
-      return true;
-    }
-    RaftStatus status = coordinator.status();
-    long now = view.clusterTimeMillis();
-    if (status.confirmedAtNanos() != RaftStatus.NEVER) {
-      long ageNanos = coordinator.clock().nanoTime() - status.confirmedAtNanos();
-      now =
-          Math.max(
-              now, status.confirmedClusterTimeMillis() + TimeUnit.NANOSECONDS.toMillis(ageNanos));
-    } else {
-      // The token may have expired after the last entry and before this start.
-      now = view.clusterTimeAt(coordinator.wallMillis());
-    }
-    return view.access().rights(principal, now).isKnown();
   }
 
   /**

@@ -40,7 +40,7 @@ public final class TokenUsers {
       headers = known;
     }
     Remembered remembered = known.valid().get(header);
-    if (remembered != null && remembered.token().isValidAt(view.clusterTimeMillis())) {
+    if (remembered != null && view.access().isValid(remembered.token(), view.clusterTimeMillis())) {
       return use(remembered);
     }
     BearerToken token = BearerToken.parse(header);
@@ -51,7 +51,7 @@ public final class TokenUsers {
     AccessToken stored = user == null ? null : user.token(token.id());
     if (user == null
         || stored == null
-        || !stored.isValidAt(view.clusterTimeMillis())
+        || !view.access().isValid(stored, view.clusterTimeMillis())
         || !stored.hash().equals(token.hash())) {
       return Caller.UNKNOWN;
     }

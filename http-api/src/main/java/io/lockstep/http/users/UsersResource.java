@@ -101,13 +101,13 @@ public final class UsersResource {
     writeUnknownRoles(json.endArray(), view, user.roles());
     json.field("password", !user.password().isEmpty()).name("tokens").beginArray();
     for (AccessToken token : user.tokens()) {
-      if (token.isValidAt(view.clusterTimeMillis())) {
+      if (view.access().isValid(token, view.clusterTimeMillis())) {
         json.begin().field("id", token.id()).field("label", token.label()).name("roles");
         json.beginArray();
         token.roles().forEach(json::value);
         json.endArray();
         if (token.untilMillis() != AccessToken.FOREVER) {
-          json.field("expires_in_ms", token.untilMillis() - view.clusterTimeMillis());
+          json.field("expires_in_ms", view.access().expiryOf(token) - view.clusterTimeMillis());
         }
         json.end();
       }

@@ -2,7 +2,9 @@ package io.lockstep.ops.node;
 
 import io.lockstep.kv.access.AccessState;
 import io.lockstep.kv.apply.State;
+import io.lockstep.kv.command.AccessToken;
 import io.lockstep.raft.identity.ClusterId;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +23,20 @@ public record RecoveredState(
 
   /** Returns this state without user tokens, because some may have been revoked since. */
   public RecoveredState withoutTokens() {
+    return without(_ -> true);
+  }
+
+  /** Returns this state without the tokens that have expired by this time of the wall clock. */
+  RecoveredState withoutTokensExpiredAt(long wallMillis) {
+    long saved = state.clusterTimeMillis();
+    long now = saved + state.log().clock().lagMillis(wallMillis, saved);
+    return without(token -> !state.access().table().isValid(token, now));
+  }
+
+  private RecoveredState without(Predicate<AccessToken> removed) {
     AccessState access = state.access();
     return new RecoveredState(
-        state.with(access.with(access.table().withoutTokens())),
+        state.with(access.with(access.table().withoutTokens(removed))),
         term,
         committedRevision,
         predecessor);

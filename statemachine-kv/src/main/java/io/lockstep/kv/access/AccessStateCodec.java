@@ -17,15 +17,20 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of the {@link AccessState} in snapshots. The mode and the version come first. Three
- * lists follow: the roles by name, the users by name, and the lease owners by lease id.
+ * The encoding of the {@link AccessState} in snapshots. The version and the mode come first, with
+ * {@link AccessTable#stoppedMillis} unless that is 0. Three lists follow: the roles by name, the
+ * users by name, and the lease owners by lease id.
  */
 public final class AccessStateCodec {
   private AccessStateCodec() {}
 
   public static void write(ItemWriter out, AccessState state) throws IOException {
     AccessTable table = state.table();
-    AccessCodec.write(out.begin().varint(table.version()), table.mode());
+    ByteWriter head = out.begin().varint(table.version());
+    AccessCodec.write(head, table.mode());
+    if (table.stoppedMillis() > 0) {
+      head.varint(table.stoppedMillis());
+    }
     out.end();
     Fields.writeCount(out, table.roleCount());
     MapCursor<String, Role> roles = table.roles();
@@ -53,8 +58,14 @@ public final class AccessStateCodec {
     ByteReader head = in.next();
     long version = Fields.number(head);
     AuthMode mode = AccessCodec.readMode(head);
-    head.end();
     AccessTable table = AccessTable.EMPTY;
+    if (head.remaining() > 0) {
+      table = table.afterStop(Fields.number(head));
+      if (table.stoppedMillis() == 0) {
+        throw new Malformed("a stop of cluster time has no length");
+      }
+    }
+    head.end();
     @Nullable String last = null;
     long roles = Fields.readCount(in);
     for (long i = 0; i < roles; i++) {

@@ -15,6 +15,7 @@ import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All users and roles, and the {@link AuthMode}. Immutable. */
@@ -40,7 +41,8 @@ public final class AccessTable {
           OrderedMap.natural((name, role) -> digest(role)),
           OrderedMap.natural((id, user) -> 0),
           0,
-          0);
+          0,
+          TokenClock.NEW);
 
   private static final long ENTRY_WEIGHT_BYTES = 128;
   private static final long TEXT_OBJECT_BYTES = 44;
@@ -60,6 +62,7 @@ public final class AccessTable {
 
   private final long weightBytes;
   private final long surchargeBytes;
+  private final TokenClock clock;
 
   /**
    * A cache of the clients whose rights were computed from this table, keyed by principal. Any
@@ -87,7 +90,8 @@ public final class AccessTable {
       OrderedMap<String, Role> roles,
       OrderedMap<String, String> tokenUsers,
       long weightBytes,
-      long surchargeBytes) {
+      long surchargeBytes,
+      TokenClock clock) {
     this.mode = mode;
     this.version = version;
     this.users = users;
@@ -95,6 +99,7 @@ public final class AccessTable {
     this.tokenUsers = tokenUsers;
     this.weightBytes = weightBytes;
     this.surchargeBytes = surchargeBytes;
+    this.clock = clock;
   }
 
   /** The mode of the cluster. A check of one client needs {@link #modeFor}. */
@@ -213,8 +218,7 @@ public final class AccessTable {
             .filter(
                 name -> token == null || token.roles().isEmpty() || token.roles().contains(name))
             .toList();
-    return new Client(
-        text, rightsOf(names), token == null ? AccessToken.FOREVER : token.untilMillis());
+    return new Client(text, rightsOf(names), token == null ? AccessToken.FOREVER : expiryOf(token));
   }
 
   /** Returns the combined rights of the roles. Clients with the same roles share one instance. */
@@ -243,7 +247,45 @@ public final class AccessTable {
   }
 
   public AccessTable with(AuthMode changed, long index) {
-    return new AccessTable(changed, index, users, roles, tokenUsers, weightBytes, surchargeBytes);
+    return new AccessTable(
+        changed, index, users, roles, tokenUsers, weightBytes, surchargeBytes, clock);
+  }
+
+  /** Counts a time in which cluster time stood still against all tokens. Keeps the version. */
+  public AccessTable afterStop(long millis) {
+    AccessTable changed =
+        new AccessTable(
+            mode,
+            version,
+            users,
+            roles,
+            tokenUsers,
+            weightBytes,
+            surchargeBytes,
+            clock.afterStop(millis));
+    changed.rightsOfRoles = rightsOfRoles;
+    return changed;
+  }
+
+  /** The sum of all {@link #afterStop stops}; 0 below {@link Level#TENTH}. */
+  public long stoppedMillis() {
+    return clock.stoppedMillis();
+  }
+
+  /** The cluster time after which a token is not valid; {@link AccessToken#FOREVER} for none. */
+  public long expiryOf(AccessToken token) {
+    return clock.clusterTimeOf(token.untilMillis());
+  }
+
+  /** Whether a token can be used at this cluster time. */
+  public boolean isValid(AccessToken token, long clusterTimeMillis) {
+    return clusterTimeMillis <= expiryOf(token);
+  }
+
+  /** False if no token expires after this cluster time. Members can differ in the answer. */
+  public boolean mayHaveExpiryAfter(long clusterTimeMillis) {
+    return clock.lastExpiryMillis() > 0
+        && clusterTimeMillis <= clock.clusterTimeOf(clock.lastExpiryMillis());
   }
 
   /** Adds or replaces a user. */
@@ -258,7 +300,8 @@ public final class AccessTable {
             roles,
             withTokens(before, user),
             weightBytes + growth,
-            surchargeBytes + surcharge(user) - (before == null ? 0 : surcharge(before)));
+            surchargeBytes + surcharge(user) - (before == null ? 0 : surcharge(before)),
+            clock.with(user.tokens()));
     if (before != null && before.roles().equals(user.roles())) {
       // Logins are frequent, and combining large roles again would take milliseconds.
       changed.rightsOfRoles = rightsOfRoles;
@@ -286,7 +329,8 @@ public final class AccessTable {
         roles,
         withoutTokens(user),
         weightBytes - weight(user),
-        surchargeBytes - surcharge(user));
+        surchargeBytes - surcharge(user),
+        clock);
   }
 
   private OrderedMap<String, String> withoutTokens(User user) {
@@ -297,13 +341,14 @@ public final class AccessTable {
     return others;
   }
 
-  /** Removes the tokens of all users. */
-  public AccessTable withoutTokens() {
+  /** Removes the matching tokens of all users. */
+  public AccessTable withoutTokens(Predicate<AccessToken> removed) {
     AccessTable table = this;
     MapCursor<String, User> all = users.cursor();
     for (User user = all.nextValue(); user != null; user = all.nextValue()) {
-      if (!user.tokens().isEmpty()) {
-        User without = new User(user.name(), user.roles(), user.password(), List.of());
+      List<AccessToken> kept = user.tokens().stream().filter(removed.negate()).toList();
+      if (kept.size() < user.tokens().size()) {
+        User without = new User(user.name(), user.roles(), user.password(), kept);
         table = table.with(without, version);
       }
     }
@@ -321,7 +366,8 @@ public final class AccessTable {
         roles.put(role.name(), role),
         tokenUsers,
         weightBytes + growth,
-        surchargeBytes + (before == null ? Surcharge.of(role.name()) : 0));
+        surchargeBytes + (before == null ? Surcharge.of(role.name()) : 0),
+        clock);
   }
 
   /** Removes an existing role from the table and from every user who has it. Reads no tokens. */
@@ -343,7 +389,7 @@ public final class AccessTable {
       }
     }
     return new AccessTable(
-        mode, index, changed, roles.remove(role.name()), tokenUsers, weight, surcharge);
+        mode, index, changed, roles.remove(role.name()), tokenUsers, weight, surcharge, clock);
   }
 
   /** The size, as the quota counts it. */
@@ -428,6 +474,7 @@ public final class AccessTable {
   }
 
   public long digest() {
-    return new Digest(version).add(mode.text()).add(users.digest()).add(roles.digest()).value();
+    Digest digest = new Digest(version).add(mode.text()).add(users.digest()).add(roles.digest());
+    return (stoppedMillis() == 0 ? digest : digest.add(stoppedMillis())).value();
   }
 }

@@ -31,7 +31,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies changes to users, roles, tokens and the {@link AuthMode}. */
 final class AccessCommands {
+  /** A shorter lag can come from the wait of a command between its two readings of clocks. */
+  private static final long STOP_MILLIS_MIN = 1_000;
+
   private AccessCommands() {}
+
+  /** Lets all tokens age by the time that cluster time has lost against the leader's wall clock. */
+  static void countStop(Draft draft, long lagMillis) {
+    AccessTable table = draft.access.table();
+    if (draft.level >= Level.TENTH && lagMillis >= STOP_MILLIS_MIN && table.userCount() > 0) {
+      draft.access = draft.access.with(table.afterStop(lagMillis));
+    }
+  }
 
   static Result change(Draft draft, ChangeAccess command) {
     AccessTable table = draft.access.table();
@@ -132,13 +143,17 @@ final class AccessCommands {
     if (user == null) {
       return new AccessNameNotFound(add.user());
     }
+    AccessTable table = draft.access.table();
     List<AccessToken> tokens = new ArrayList<>();
     for (AccessToken token : user.tokens()) {
-      if (token.isValidAt(draft.now) && !token.id().equals(add.id())) {
+      if (table.isValid(token, draft.now) && !token.id().equals(add.id())) {
         tokens.add(token);
       }
     }
-    long until = add.ttlMillis() == 0 ? AccessToken.FOREVER : draft.now + add.ttlMillis();
+    long until =
+        add.ttlMillis() == 0
+            ? AccessToken.FOREVER
+            : draft.now + table.stoppedMillis() + add.ttlMillis();
     AccessToken added = new AccessToken(add.id(), add.label(), add.hash(), add.roles(), until);
     boolean isLogin = draft.level >= Level.THIRD && added.isLogin();
     AccessToken replaced = isLogin ? AccessToken.replacedByLogin(tokens) : null;

@@ -258,6 +258,7 @@ final class Draft {
   /** Sets the clock of revisions to the wall clock of an entry; 0 if the entry has none. */
   void setClock(long entryWallMillis) {
     if (entryWallMillis > 0 && level >= Level.THIRD) {
+      AccessCommands.countStop(this, log.clock().lagMillis(entryWallMillis, now));
       log = log.withClock(log.clock().set(entryWallMillis, now));
     }
   }

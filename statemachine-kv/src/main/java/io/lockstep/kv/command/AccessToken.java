@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param label free text for people
  * @param hash SHA-256 of the secret
  * @param roles restricts the token to these roles of the user; empty for all of the user's roles
- * @param untilMillis the cluster time after which the token is not valid; {@link #FOREVER} if it
- *     does not expire
+ * @param untilMillis the time after which the token is not valid; {@link #FOREVER} if it does not
+ *     expire. {@code AccessTable.expiryOf} converts it to cluster time
  */
 public record AccessToken(
     String id, String label, Bytes hash, List<String> roles, long untilMillis) {
@@ -59,10 +59,5 @@ public record AccessToken(
   /** Whether a login with a password created the token. */
   public boolean isLogin() {
     return label.equals(LOGIN_LABEL) && !id.startsWith(ISSUED_ID_PREFIX);
-  }
-
-  /** Whether the token can be used at this cluster time. */
-  public boolean isValidAt(long clusterTimeMillis) {
-    return clusterTimeMillis <= untilMillis;
   }
 }

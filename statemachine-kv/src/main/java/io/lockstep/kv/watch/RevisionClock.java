@@ -28,6 +28,13 @@ public record RevisionClock(long wallMillis, long clusterTimeMillis, long firstM
     return wallMillis + now - clusterTimeMillis;
   }
 
+  /**
+   * How far this clock, at the cluster time {@code now}, is behind {@code wall}; 0 if it is not.
+   */
+  public long lagMillis(long wall, long now) {
+    return isSet() ? Math.max(0, wall - wallMillisAt(now)) : 0;
+  }
+
   Digest addTo(Digest digest) {
     return isSet() ? digest.add(wallMillis).add(clusterTimeMillis).add(firstMillis) : digest;
   }

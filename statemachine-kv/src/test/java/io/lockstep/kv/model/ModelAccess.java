@@ -55,6 +55,9 @@ public final class ModelAccess {
   private long version;
   private final KvModel model;
 
+  /** How long cluster time has stood still. Tokens age in that time too. */
+  private long stoppedMillis;
+
   ModelAccess(KvModel model) {
     this.model = model;
   }
@@ -143,17 +146,25 @@ public final class ModelAccess {
     return new AccessChanged(false);
   }
 
+  void countStop(long millis) {
+    stoppedMillis += users.isEmpty() ? 0 : millis;
+  }
+
+  private long tokenTime() {
+    return model.now + stoppedMillis;
+  }
+
   private Result add(AddToken add) {
     User user = users.get(add.user());
     if (user == null) {
       return new AccessNameNotFound(add.user());
     }
     List<AccessToken> tokens = new ArrayList<>(user.tokens());
-    tokens.removeIf(token -> token.untilMillis() < model.now || token.id().equals(add.id()));
+    tokens.removeIf(token -> token.untilMillis() < tokenTime() || token.id().equals(add.id()));
     if (tokens.size() >= 100) {
       return new TooManyAccessNames(100);
     }
-    long until = add.ttlMillis() == 0 ? Long.MAX_VALUE : model.now + add.ttlMillis();
+    long until = add.ttlMillis() == 0 ? Long.MAX_VALUE : tokenTime() + add.ttlMillis();
     tokens.add(new AccessToken(add.id(), add.label(), add.hash(), add.roles(), until));
     if (isLogin(add)) {
       users.put(user.name(), new User(user.name(), user.roles(), user.password(), tokens));
@@ -305,7 +316,7 @@ public final class ModelAccess {
     AccessToken token =
         user == null || client.token().isEmpty() ? null : user.token(client.token());
     if (user == null
-        || !client.token().isEmpty() && (token == null || token.untilMillis() < model.now)) {
+        || !client.token().isEmpty() && (token == null || token.untilMillis() < tokenTime())) {
       return false;
     }
     for (String role : user.roles()) {

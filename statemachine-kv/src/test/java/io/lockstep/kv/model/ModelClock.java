@@ -20,6 +20,10 @@ final class ModelClock {
 
   void read(long wallMillis) {
     if (wallMillis > 0 && model.level >= 3) {
+      long lag = wallMillis - (reading + model.now - readAt);
+      if (model.level >= 10 && reading > 0 && lag >= 1_000) {
+        model.access.countStop(lag);
+      }
       reading = wallMillis;
       readAt = model.now;
     }

@@ -121,6 +121,20 @@ class LoginsTest {
   }
 
   @Test
+  void tokenThatExpiresWhileClusterTimeStandsStillEndsAnOpenConnection() throws Exception {
+    long hourMillis = 3_600_000;
+    BearerToken parsed = BearerToken.parse(token);
+    port.users.apply(
+        new AccessChange.AddToken("app", parsed.id(), "", parsed.hash(), List.of(), hourMillis));
+    Client client = port.connect("app", token);
+    client.zk().create("/app", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+    port.node.wallMillis = System.currentTimeMillis() + 2 * hourMillis;
+
+    assertThrows(KeeperException.class, () -> client.zk().getData("/app", false, null));
+    client.await(KeeperState.Disconnected, 1);
+  }
+
+  @Test
   void replacedTokensDoNotCountAsWrongPasswords() throws Exception {
     setPassword("lockstep_like_a_token");
     Client client = port.connect("app", "lockstep_like_a_token");
