@@ -104,7 +104,7 @@ public abstract class ReleaseCommand extends AdminCommand {
                     .formatted(name, selection(), kinds));
         case "ambiguous-token" ->
             CommandException.refused(
-                "several holders of '%s' have the token %d: add --lease, which 'lockstep %s show' lists"
+                "several holders of '%s' have the token %d: add --lease from 'lockstep %s show'"
                     .formatted(name, token, kinds));
         default -> e;
       };
