@@ -270,7 +270,7 @@ class HelmInstallationIT {
     run(UPGRADE + values);
     run("kubectl wait job -l app=lockstep.users --for=condition=complete --timeout=5m");
     assertTrue(pods.logs().contains("the role prometheus exists"), pods.logs());
-    fails("lockstep status", "prometheus");
+    fails("lockstep status", "lacks the permission cluster:read");
   }
 
   /** Returns the output of the script. */
