@@ -1,5 +1,6 @@
 package io.lockstep.etcd;
 
+import static io.lockstep.etcd.ExampleCall.permission;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +16,6 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
-import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
@@ -34,68 +34,6 @@ import org.junit.jupiter.api.Timeout;
 class EtcdPermissionTest {
   private static final String WRONG = "Authorization: lockstep_0123_wrong";
 
-  /**
-   * One line per call: its name, its message, its status with sufficient permissions, and the
-   * permissions it needs. The calls use the key {@code a}, which does not exist during the proclaim
-   * call. Lease 7 belongs to another user.
-   */
-  private static final List<String> CALLS =
-      List.of(
-          "kv/range | {'key':'YQ=='} | 200 | key read",
-          "kv/put | {'key':'YQ==','value':'MQ==','prev_kv':true} | 200 | key read, key write",
-          "kv/put | {'key':'YQ==','value':'MQ==','lease':7} | 200 | key write, lease admin",
-          "kv/deleterange | {'key':'YQ==','prev_kv':true} | 200 | key read, key write",
-          "kv/txn | {'compare':[{'key':'YQ==','target':'VALUE','value':'MQ=='}],"
-              + "'failure':[{'request_put':{'key':'YQ=='}}]} | 200 | key read, key write",
-          "kv/compaction | {'revision':1} | 200 | cluster admin",
-          "lease/grant | {'TTL':60} | 200 | lease write",
-          "kv/lease/grant | {'TTL':60} | 200 | lease write",
-          "lease/revoke | {'ID':7} | 200 | lease admin",
-          "kv/lease/revoke | {'ID':7} | 200 | lease admin",
-          "lease/timetolive | {'ID':7} | 200 | lease read",
-          "kv/lease/timetolive | {'ID':7} | 200 | lease read",
-          "lease/leases | {} | 200 | lease read",
-          "kv/lease/leases | {} | 200 | lease read",
-          "lease/keepalive | {'ID':7} | 200 | lease admin",
-          "kv/lease/keepalive | {'ID':7} | 200 | lease admin",
-          "watch | {'create_request':{'key':'YQ=='}} | 200 | key read",
-          "lock/lock | {'name':'YQ=='} | 200 | lease write, key read, key write",
-          "lock/unlock | {'key':'YQ=='} | 200 | key write",
-          "election/campaign | {'name':'Yg=='} | 200 | lease write, key read, key write",
-          "election/proclaim | {'leader':{'key':'YQ=='}} | 400 | key read, key write",
-          "election/resign | {'leader':{'key':'YQ=='}} | 200 | key read, key write",
-          "election/leader | {'name':'Yg=='} | 200 | key read",
-          "election/observe | {'name':'Yg=='} | 200 | key read",
-          "maintenance/snapshot | {} | 200 | backup read",
-          "cluster/member/list | {} | 200 | cluster read",
-          "cluster/member/add | {'peerURLs':['http://a:1']} | 501 | cluster admin",
-          "cluster/member/update | {'ID':5} | 404 | cluster admin",
-          "cluster/member/remove | {'ID':5} | 404 | cluster admin",
-          "cluster/member/promote | {'ID':5} | 404 | cluster admin",
-          "maintenance/status | {} | 200 | cluster read",
-          "maintenance/alarm | {} | 200 | cluster read",
-          "maintenance/defragment | {} | 200 | cluster admin",
-          "maintenance/hash | {} | 200 | cluster read",
-          "maintenance/hashkv | {} | 200 | cluster read",
-          "maintenance/transfer-leadership | {'targetID':5} | 412 | cluster write",
-          "auth/user/list | {} | 200 | user read",
-          "auth/user/get | {'name':'boss'} | 200 | user read",
-          "auth/role/list | {} | 200 | user read",
-          "auth/role/get | {'role':'root'} | 200 | user read",
-          "auth/role/add | {'name':'new'} | 200 | user admin",
-          "auth/role/grant | {'name':'new','perm':{'key':'YQ=='}} | 200 | user admin",
-          "auth/user/add | {'name':'eve','password':'p'} | 200 | user admin",
-          "auth/user/changepw | {'name':'eve','password':'q'} | 200 | user admin",
-          "auth/user/grant | {'user':'eve','role':'new'} | 200 | user admin",
-          "auth/user/revoke | {'name':'eve','role':'new'} | 200 | user admin",
-          "auth/role/revoke | {'role':'new','key':'YQ=='} | 200 | user admin",
-          "auth/role/delete | {'role':'new'} | 200 | user admin",
-          "auth/user/delete | {'name':'eve'} | 200 | user admin",
-          "auth/enable | {} | 412 | user admin",
-          "auth/disable | {} | 200 | user admin",
-          "auth/authenticate | {'name':'boss','password':'x'} | 400 | nothing",
-          "auth/status | {} | 200 | nothing");
-
   private HttpTestNode node;
   private RawHttpClient http;
   private TestUsers users;
@@ -112,28 +50,6 @@ class EtcdPermissionTest {
   @AfterEach
   void stop() {
     node.close();
-  }
-
-  private record Call(String name, String message, int status, List<Permission> needs) {
-    static Call of(String line) {
-      List<String> parts = List.of(line.split(" \\| ", -1));
-      List<Permission> needs = new ArrayList<>();
-      for (String need : parts.get(3).split(", ", -1)) {
-        int space = need.indexOf(' ');
-        if (space > 0) {
-          needs.add(
-              permission(ObjectKind.ofText(need.substring(0, space)), need.substring(space + 1)));
-        }
-      }
-      return new Call(
-          parts.get(0), parts.get(1).replace('\'', '"'), Integer.parseInt(parts.get(2)), needs);
-    }
-  }
-
-  private static Permission permission(ObjectKind on, String verb) {
-    Verb may = Verb.ofText(verb);
-    return new Permission(
-        on, Permission.ALL_NAMES, may == Verb.READ, may == Verb.WRITE, may == Verb.ADMIN);
   }
 
   @InGroup(Group.ETCD)
@@ -155,8 +71,7 @@ class EtcdPermissionTest {
     users.mode(AuthMode.ENFORCE);
     List<String> faults = new ArrayList<>();
     int number = 0;
-    for (String line : CALLS) {
-      Call call = Call.of(line);
+    for (ExampleCall call : ExampleCall.all()) {
       number++;
       if (call.needs().isEmpty()) {
         expect(call.status(), call, faults, "without credentials");
@@ -182,7 +97,8 @@ class EtcdPermissionTest {
     assertEquals("", String.join("\n", faults));
   }
 
-  private void expect(int status, Call call, List<String> faults, String with, String... headers)
+  private void expect(
+      int status, ExampleCall call, List<String> faults, String with, String... headers)
       throws IOException {
     http.post("/v3/lease/grant", "{\"ID\":7,\"TTL\":600}", administrator);
     try (Connection connection = http.connect()) {
@@ -201,13 +117,13 @@ class EtcdPermissionTest {
     }
   }
 
-  /** A new call needs a line in {@link #CALLS}. */
+  /** A new call needs a line in {@link ExampleCall}. */
   @Test
   void allCallsAreListed() {
     TreeSet<String> served = new TreeSet<>();
     EtcdMethods.all().forEach(method -> served.addAll(method.paths()));
     TreeSet<String> listed = new TreeSet<>();
-    CALLS.forEach(line -> listed.add(Call.of(line).name()));
+    ExampleCall.all().forEach(call -> listed.add(call.name()));
     assertEquals(listed, served);
   }
 

@@ -13,6 +13,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
@@ -28,7 +29,12 @@ public final class GrpcProxy implements AutoCloseable {
 
   /** Starts a proxy for the server at {@code serverPort} on loopback. */
   public GrpcProxy(int serverPort) {
-    grpc = new GrpcClient(serverPort);
+    this(serverPort, new HttpClientOptions());
+  }
+
+  /** Connects to the server with more options, such as those for TLS. */
+  public GrpcProxy(int serverPort, HttpClientOptions options) {
+    grpc = new GrpcClient(serverPort, options);
     port =
         vertx
             .createHttpServer()

@@ -135,7 +135,7 @@ public final class Description {
    * Returns the target of the operation's example request: its path and the required query
    * parameters.
    */
-  String example(Operation operation) {
+  public String example(Operation operation) {
     String target = operation.path();
     StringBuilder query = new StringBuilder();
     for (JsonNode parameter : parameters(operation)) {
@@ -151,7 +151,7 @@ public final class Description {
   }
 
   /** Returns the body of the operation's example request; it is empty if there is none. */
-  String exampleBody(Operation operation) {
+  public String exampleBody(Operation operation) {
     JsonNode content = operation.node().path("requestBody").path("content");
     for (JsonNode mediaType : content) {
       JsonNode example = mediaType.path("example");

@@ -35,6 +35,7 @@ public final class TestNodeProcess {
   private Launcher.@Nullable Version release;
   private String address = "127.0.0.1";
   private int zookeeperPort;
+  private boolean onAllAddresses;
   private int openFilesMax;
   private String zookeeperOption = "--zookeeper";
   private boolean tls;
@@ -137,6 +138,12 @@ public final class TestNodeProcess {
     return this;
   }
 
+  /** Sets whether the ports for clients listen on all addresses from the next start on. */
+  public TestNodeProcess onAllAddresses(boolean all) {
+    onAllAddresses = all;
+    return this;
+  }
+
   /** Call before the start. Serves ZooKeeper's protocol on a free port. */
   public TestNodeProcess withZooKeeper() {
     zookeeperPort = LocalCluster.freePorts(1).getFirst();
@@ -167,6 +174,7 @@ public final class TestNodeProcess {
   /** As {@link #start()}, for a test that handles the log and the end of the process itself. */
   public Process start(ProcessBuilder.Redirect output) throws IOException {
     String listen = host == null ? address + ":" : "0.0.0.0:";
+    String forClients = onAllAddresses ? "0.0.0.0:" : listen;
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -176,14 +184,14 @@ public final class TestNodeProcess {
                 "--data",
                 data.toString(),
                 "--client",
-                listen + clientPort,
+                forClients + clientPort,
                 "--peer",
                 listen + peerPort));
     if (!cluster.isEmpty()) {
       command.addAll(List.of("--cluster", cluster));
     }
     if (zookeeperPort != 0) {
-      command.addAll(List.of(zookeeperOption, listen + zookeeperPort));
+      command.addAll(List.of(zookeeperOption, forClients + zookeeperPort));
     }
     command.addAll(extraArguments);
     ProcessBuilder builder = release == null ? Launcher.command(command) : release.command(command);
