@@ -64,8 +64,18 @@ final class Services {
     return new Namespace(
         settings,
         "flink",
-        configuration.get(HighAvailabilityOptions.HA_CLUSTER_ID),
+        clusterId(configuration),
         configuration.get(ConfigOptions.key(PREFIX + "ttl").durationType().noDefaultValue()));
+  }
+
+  /** With Flink's common default, the JobManager of one cluster would take over another's jobs. */
+  private static String clusterId(Configuration configuration) {
+    String message =
+        "The option high-availability.cluster-id is missing. Give each Flink cluster its own. If"
+            + " this cluster already runs without one, keep its state with the value '/default'.";
+    return configuration
+        .getOptional(HighAvailabilityOptions.HA_CLUSTER_ID)
+        .orElseThrow(() -> new IllegalArgumentException(message));
   }
 
   private static Optional<String> option(Configuration configuration, String name) {

@@ -90,6 +90,15 @@ class HaServicesIT {
     configuration.setString(OPTION + "ttl", "1 h");
   }
 
+  @Test
+  void missingClusterIdIsRefusedWithTheRemedy() {
+    configuration.removeConfig(HighAvailabilityOptions.HA_CLUSTER_ID);
+
+    String message = assertThrows(IllegalArgumentException.class, this::start).getMessage();
+
+    assertTrue(message.contains("high-availability.cluster-id is missing"), message);
+  }
+
   @AfterEach
   void stop() throws Exception {
     proxy.heal();
