@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The mode of permissions of a new cluster, and the way of a newcomer into it. */
 class NewClusterAccessIT {
@@ -102,6 +104,22 @@ class NewClusterAccessIT {
     cluster.startAll();
     assertEquals(200, http.get("/v1/kv/a").status());
     assertTrue(http.get("/v1/auth").json().path("open_to_network").asBoolean());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "trust-loopback"})
+  void restoredClusterKeepsTheModeOfItsBackup(String mode) throws Exception {
+    node.environment("LOCKSTEP_INITIAL_AUTH_MODE", mode);
+    cluster.startAll();
+    Path backup = folder.resolve("backup");
+    Files.write(backup, http.get("/v1/backup").body());
+    node.kill9();
+    TestNodeProcess restored = cluster.layOut("n1", Files.createDirectory(folder.resolve("new")));
+    Launcher.run(0, "restore", backup.toString(), "--id", "n1", "--data", restored.data.toString());
+    restored.alone().environment("LOCKSTEP_INITIAL_AUTH_MODE", "observe").start();
+    restored.awaitReady(Program.BOUND);
+    Response auth = new RawHttpClient(restored.clientPort).get("/v1/auth");
+    assertEquals(mode, auth.json().path("mode").asText());
   }
 
   @Test
