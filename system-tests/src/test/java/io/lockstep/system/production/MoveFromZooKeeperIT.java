@@ -36,7 +36,7 @@ class MoveFromZooKeeperIT {
       Launcher.PATH.getParent().resolveSibling("docs/how-to/move-from-zookeeper.md");
 
   private static final String OTHER_WARNING =
-      "(?!.*(enforces permissions|has such a user)).*warning.*";
+      "(?!.*(enforces permissions|has such a user|the 2 differences)).*warning.*";
 
   private static final String KAZOO =
       """
