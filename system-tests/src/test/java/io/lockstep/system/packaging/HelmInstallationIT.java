@@ -199,7 +199,7 @@ class HelmInstallationIT {
   void releasedChartUpgradesWithItsVolumesSecretsAndSelectors() throws Exception {
     useNamespace("released");
     run(block("certs ca").replaceFirst("\\{,\\.NAMESPACE.*", "") + "lockstep certs user client");
-    run("helm install lockstep " + Chart.released() + "; " + AWAIT_READY);
+    installReleasedChart();
     run("lockstep kv put color blue");
     restartAfterAllMembersCrash();
     String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
@@ -228,7 +228,7 @@ class HelmInstallationIT {
   @Test
   void releasedChartUpgradesWithTheCertificatesThatItCreated() throws Exception {
     useNamespace("created");
-    run("helm install lockstep " + Chart.released() + "; " + AWAIT_READY);
+    installReleasedChart();
     run(block("mkdir -m 700") + "lockstep kv put color blue");
     String cluster = awaitVoters(3);
     String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
@@ -271,6 +271,12 @@ class HelmInstallationIT {
     run("kubectl wait job -l app=lockstep.users --for=condition=complete --timeout=5m");
     assertTrue(pods.logs().contains("the role prometheus exists"), pods.logs());
     fails("lockstep status", "lacks the permission cluster:read");
+  }
+
+  /** The pods run the present program, so an option gives the cluster the release's mode. */
+  private static void installReleasedChart() throws Exception {
+    String mode = " --set 'extraArgs={--initial-auth-mode=off}'";
+    run("helm install lockstep " + Chart.released() + mode + "; " + AWAIT_READY);
   }
 
   /** Returns the output of the script. */
