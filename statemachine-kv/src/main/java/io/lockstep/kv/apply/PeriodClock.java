@@ -3,7 +3,6 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.command.Command.ClaimOnce;
 import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.raft.bytes.Bytes;
-import java.time.Instant;
 
 /** Compares the period that a client's clock has selected with the leader's clock. */
 final class PeriodClock {
@@ -29,7 +28,7 @@ final class PeriodClock {
 
   /** The name that all clients give to a period: its start in UTC. */
   static Bytes nameOf(long startMillis) {
-    return Bytes.utf8(Instant.ofEpochMilli(startMillis).toString());
+    return Bytes.utf8(UtcText.of(startMillis));
   }
 
   private static long startOf(long millis, long length) {
