@@ -157,7 +157,8 @@ func exitOf(err error) (e exit) {
 		return exit{refused, err.Error()}
 	}
 	line := causeOf(failure)
-	if remedy := remedies[failure.Code]; remedy != "" {
+	// The refusal of a cluster without users ends with the command to run.
+	if remedy := remedies[failure.Code]; remedy != "" && !strings.Contains(line, "on the node's machine: lockstep ") {
 		line += ". " + remedy
 	}
 	if failure.Outcome == lockstep.Unknown {

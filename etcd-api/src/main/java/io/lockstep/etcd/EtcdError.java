@@ -2,6 +2,7 @@ package io.lockstep.etcd;
 
 import io.lockstep.http.auth.FirstUserAdvice;
 import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.QuotaProblems;
 import io.lockstep.http.request.RecoveryProblem;
@@ -143,7 +144,8 @@ public record EtcdError(int code, String message, int status) {
   /** The error for a problem that the HTTP server found. */
   public static EtcdError of(Problem problem) {
     if (FirstUserAdvice.isIn(problem)) {
-      return new EtcdError(FORBIDDEN.code(), FORBIDDEN.message() + ": " + problem.detail());
+      int code = problem.code() == ProblemCode.FORBIDDEN ? FORBIDDEN.code() : UNAUTHENTICATED;
+      return new EtcdError(code, "etcdserver: " + problem.detail());
     }
     return switch (problem.code()) {
       case NO_LEADER -> unlessRecovering(problem, RequestRefusal.NO_LEADER);

@@ -27,6 +27,7 @@ class HostVersionIT {
       System.setProperty("java.specification.version", args[0]);
       Configuration configuration = new Configuration();
       configuration.setString("high-availability.storageDir", args[1]);
+      configuration.setString("high-availability.cluster-id", "shop");
       configuration.setString("high-availability.lockstep.endpoints", "http://127.0.0.1:1");
       new LockstepHaServicesFactory().createHAServices(configuration, Runnable::run).close();
     }

@@ -216,7 +216,8 @@ public final class RequestIdentity implements Supplier<Caller> {
   Problem explain(KvView view, Problem refusal) {
     String advice = control().firstUserAdvice().of(view, get(), exchange.isSecure());
     if (advice != null) {
-      return refusal.withDetail(advice);
+      // Without the field needs, which command lines show in place of the detail.
+      return Problem.of(refusal.code(), advice);
     }
     boolean lacksUser = refusal.code() == ProblemCode.FORBIDDEN && !isKnown(view);
     return lacksUser

@@ -88,7 +88,7 @@ public final class RecoverCommand implements Callable<Integer> {
     this(RecoverCommand::confirmAtTerminal);
   }
 
-  /** {@code confirmation} gets a question, and returns whether the command cannot confirm. */
+  /** {@code confirmation} gets a question, and returns whether the command goes on. */
   RecoverCommand(Predicate<String> confirmation) {
     this.confirmation = confirmation;
   }

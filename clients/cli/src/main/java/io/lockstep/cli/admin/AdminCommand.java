@@ -55,7 +55,7 @@ public abstract class AdminCommand extends ClusterCommand {
     try {
       return api().call(body == null ? request : request.body(body)).json();
     } catch (LockstepException e) {
-      if (!e.code().equals("unauthenticated")) {
+      if (!e.code().equals("unauthenticated") || e.getMessage().contains(" --socket ")) {
         throw e;
       }
       throw new CommandException(

@@ -13,6 +13,8 @@ public final class Failures {
   public static final String RECOVERY =
       "Only if a majority is lost for good, see 'lockstep recover --help'";
 
+  private static final String ENDS_WITH_COMMAND = "on the node's machine: lockstep ";
+
   private Failures() {}
 
   /** Whether the failure is what a cluster without a majority answers. */
@@ -23,7 +25,8 @@ public final class Failures {
   public static CommandException of(LockstepException failure) {
     StringBuilder line = new StringBuilder(cause(failure));
     String remedy = remedy(failure.code());
-    if (!remedy.isEmpty()) {
+    // The refusal of a cluster without users ends with the command to run.
+    if (!remedy.isEmpty() && line.indexOf(ENDS_WITH_COMMAND) < 0) {
       line.append(". ").append(remedy);
     }
     // Not each such refusal has this advice, for example that of a node that is starting.

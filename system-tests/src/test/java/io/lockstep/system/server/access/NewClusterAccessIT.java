@@ -54,6 +54,21 @@ class NewClusterAccessIT {
     assertEquals(403, refusal.status());
     String ofEtcd = http.post("/v3/kv/range", "{\"key\":\"YQ==\"}").text();
     assertTrue(ofEtcd.contains(refusal.json().path("detail").asText()), ofEtcd);
+    ProcessCertificates.issueToUser(folder.resolve("user"), ProcessCertificates.USER);
+    String ofCommandLine =
+        Launcher.run(
+            77,
+            "kv",
+            "put",
+            "a",
+            "1",
+            "--certs",
+            folder.resolve("user").toString(),
+            "--endpoints",
+            node.uri("").toString());
+    assertTrue(
+        ofCommandLine.contains(refusal.json().path("detail").asText() + " (forbidden)"),
+        ofCommandLine);
     runCommandOf(refusal);
     assertEquals(201, http.put("/v1/kv/a", "1").status());
     administer("user", "put", "bob", "--roles", "root");
