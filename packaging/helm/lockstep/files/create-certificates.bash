@@ -1,4 +1,4 @@
-# Creates the missing secrets of $MEMBERS and $USERS. It runs after api.bash.
+# Creates the missing secrets of $MEMBERS and $USERS, or only the secret $NAME-name-check. It runs after api.bash.
 # shellcheck shell=bash disable=SC2154,SC2153 # api.bash and the job set the variables.
 umask 077
 
@@ -19,6 +19,27 @@ issue() { # issue KIND OWNER [OPTION...]
   store "$2-tls" "$1-$2"
 }
 
+# A tool that only renders the chart does not notice that the members have got new names, and so empty volumes.
+# A cluster is not new if its volume is the older one, or if it runs already.
+check_name() {
+  if [ -z "$OTHER_NAME" ] || ! call other.json 404 api/v1 "persistentvolumeclaims/data-$OTHER_NAME-n1-0"; then return 0; fi
+  if call own.json 404 api/v1 "persistentvolumeclaims/data-$NAME-n1-0" &&
+    [[ $(field own.json creationTimestamp) < $(field other.json creationTimestamp) ]]; then return; fi
+  if call pod.json 404 api/v1 "pods/$NAME-n1-0" && [ "$(field pod.json phase)" = Running ]; then return; fi
+  echo "This namespace has the cluster $OTHER_NAME, and $NAME would be a new one with empty volumes." \
+    "To keep the data, set fullnameOverride=$OTHER_NAME. For a second cluster, set fullnameOverride=$NAME" >&2
+  exit 1
+}
+
+if [ -n "${ONLY_CHECK_NAME-}" ]; then
+  if fetch name-check; then exit 0; fi
+  check_name
+  mkdir checked
+  echo "$NAME" > checked/name
+  store name-check checked
+  exit 0
+fi
+
 authority=none
 if fetch chart-ca; then authority=$(field secret.json ca.crt); fi
 for member in $MEMBERS; do
@@ -28,15 +49,9 @@ for member in $MEMBERS; do
   fi
 done
 
-# A tool that only renders the chart does not notice that the members have got new names, and so empty volumes.
-if [ "$authority" = none ] && [ -n "$OTHER_NAME" ] && call claim.json 404 api/v1 "persistentvolumeclaims/data-$OTHER_NAME-n1-0"; then
-  echo "This namespace has the cluster $OTHER_NAME, and $NAME would be a new one with empty volumes." \
-    "To keep the data, set fullnameOverride=$OTHER_NAME. For a second cluster, set fullnameOverride=$NAME" >&2
-  exit 1
-fi
-
 # Only the stored CA signs, so that a repeated or concurrent job continues with the same one.
 if [ "$authority" = none ]; then
+  check_name
   /opt/lockstep/bin/lockstep certs ca --cluster "$CLUSTER" --dir new-ca > /dev/null
   store chart-ca new-ca
 fi

@@ -23,6 +23,14 @@ A dependency without `enabled` may have been installed by chart 0.5.0, which ref
 {{- end }}
 {{- end }}
 
+{{/*
+The secret that members wait for if their name can change and cert-manager issues their certificates, or nothing.
+The job for certificates cannot withhold those, so it withholds this secret.
+*/}}
+{{- define "lockstep.nameCheck" -}}
+{{- if and .Values.certManager.enabled (include "lockstep.otherName" .) }}{{ include "lockstep.name" . }}-name-check{{ end }}
+{{- end }}
+
 {{/* The ids of the first COUNT members, separated by spaces. Argument: COUNT */}}
 {{- define "lockstep.ids" -}}
 {{- range $index := until (int .) }}{{ if $index }} {{ end }}n{{ add1 $index }}{{ end }}

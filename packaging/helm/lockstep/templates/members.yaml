@@ -1,6 +1,7 @@
 {{- /* Existing volumes depend on the names, the selector and the claim template. Do not change them. */ -}}
 {{- $name := include "lockstep.name" . }}
 {{- $stopSeconds := .Values.terminationGracePeriodSeconds | default 30 | int }}
+{{- $nameCheck := include "lockstep.nameCheck" . }}
 {{- $ownVariables := list }}
 {{- range .Values.extraEnv }}
 {{- $ownVariables = append $ownVariables .name }}
@@ -141,11 +142,18 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/lockstep}
             - {name: tls, mountPath: /etc/lockstep/tls, readOnly: true}
+            {{- if $nameCheck }}
+            # Nothing reads it, but the kubelet waits only for volumes that a container mounts.
+            - {name: name-check, mountPath: /etc/lockstep/name-check, readOnly: true}
+            {{- end }}
             {{- with $.Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
         - {name: tls, secret: {secretName: {{ $name }}-{{ $id }}-tls, defaultMode: 0440}}
+        {{- with $nameCheck }}
+        - {name: name-check, secret: {secretName: {{ . }}}}
+        {{- end }}
         {{- with $.Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -16,6 +16,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.List;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterAll;
@@ -327,6 +328,57 @@ class HelmInstallationIT {
         "the end of the job", () -> get("pods", phases).matches(".*(Failed|Succeeded).*"));
     assertEquals("", run("kubectl get secrets -o name"), "members start only with certificates");
     assertTrue(pods.logs().contains("set fullnameOverride=" + name + "."), pods.logs());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "issued-added, members=1, shop, enabled=true, shop-lockstep",
+    "issued-removed, enabled=true, shop-lockstep, members=1, shop"
+  })
+  void renderedDependencyWithCertManagerStartsNoSecondClusterUnderAnotherName(
+      String namespace, String before, String name, String after, String newName) throws Exception {
+    useNamespace(namespace);
+    run("kubectl apply -f \"$FIXTURES/definitions.yaml\"");
+    run("kubectl wait crd --all --for=condition=established --timeout=2m");
+    String apply =
+        "helm template %s shop --set lockstep.members=1,lockstep.%s"
+            + ",lockstep.certManager.enabled=true,lockstep.certManager.issuer.name=ca"
+            + " | kubectl apply -f -";
+    run(Chart.parent(Chart.released()) + apply.formatted("shop", before));
+    run("kubectl wait pvc data-" + name + "-n1-0 --for=create --timeout=2m");
+    Instant created =
+        Instant.parse(get("pvc data-" + name + "-n1-0", "{.metadata.creationTimestamp}"));
+    Program.until("a later timestamp", () -> Instant.now().isAfter(created.plusSeconds(1)));
+
+    run(Chart.parent("lockstep-chart-*.tgz") + apply.formatted("shop", after));
+
+    assertFalse(hasItsSecrets(newName), "the renamed member waits for the job");
+    run("kubectl wait job --all --for=jsonpath={.status.failed} --timeout=2m");
+    assertFalse(hasItsSecrets(newName), "the job withholds a secret");
+    assertTrue(pods.logs().contains("set fullnameOverride=" + name + "."), pods.logs());
+
+    String repeat =
+        "kubectl delete job --all; "
+            + apply
+            + "; kubectl wait job --all --for=condition=complete --timeout=2m";
+    run(repeat.formatted("shop", before));
+    assertTrue(hasItsSecrets(name), "the first name still works");
+
+    String running = " --subresource=status -p '{\"status\":{\"phase\":\"Running\"}}'";
+    run("kubectl patch pod " + newName + "-n1-0" + running);
+    run(repeat.formatted("shop", after));
+    assertTrue(hasItsSecrets(newName), "a cluster that runs beside an older volume goes on");
+
+    run(repeat.formatted("fresh", before));
+    assertTrue(hasItsSecrets(name.replace("shop", "fresh")), "a new installation starts");
+  }
+
+  /** Whether each secret of n1 exists, or would come from cert-manager. */
+  private static boolean hasItsSecrets(String name) throws Exception {
+    String present =
+        get("secrets", "{.items[*].metadata.name}") + " " + get("certificates", "{..secretName}");
+    String needed = get("statefulset " + name + "-n1", "{..secretName}");
+    return List.of(present.split(" ")).containsAll(List.of(needed.split(" ")));
   }
 
   @Test
