@@ -130,6 +130,8 @@ final class RandomRun {
       now += generator.pauseMillis();
       step(entry());
     }
+    model.latchesAndPeriods.ruleCounts.forEach(
+        (rule, count) -> resultCounts.merge(rule.name(), count, Integer::sum));
     machine.publish();
     new ModelComparison(model, machine.view()).compareEvents(0);
     KvStateMachine replayed = new KvStateMachine(() -> {}, correctRules);
@@ -181,7 +183,10 @@ final class RandomRun {
             || request.command() instanceof RevertNodes
             || request.command() instanceof EditNodes
             || request.command() instanceof Command.ImportNodes;
-    if (kind == 1 && !hasNodes) {
+    // One bit gives the claim of an interval a longest hold, which the model lacks.
+    boolean hasInterval =
+        request.command() instanceof Command.ClaimOnce claim && claim.lengthMillis() > 0;
+    if (kind == 1 && !hasNodes && !hasInterval) {
       // Keep the first byte (the format), because a replica stops at an unknown format.
       payload = RequestCodec.encode(request.proposedAt(0)).toArray();
       payload[random.nextInt(1, payload.length)] ^= (byte) (1 << random.nextInt(8));

@@ -6,6 +6,7 @@ import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.TreeError;
+import io.lockstep.kv.model.ModelLatchesAndPeriods.IntervalRule;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.kv.random.SmallShardSteps;
 import io.lockstep.kv.watch.Event.ShardChange;
@@ -67,6 +68,11 @@ class RandomRunTest {
       assertTrue(
           resultCounts.getOrDefault("ConfirmedLockQueued", 0) >= 100,
           "confirmations of waiters that are not next");
+      for (IntervalRule rule : IntervalRule.values()) {
+        assertTrue(
+            resultCounts.getOrDefault(rule.name(), 0) >= LEAST_OF_EACH_RESULT,
+            () -> rule + " was too rare: " + resultCounts);
+      }
     }
   }
 

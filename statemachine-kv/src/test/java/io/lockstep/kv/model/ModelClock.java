@@ -20,7 +20,7 @@ final class ModelClock {
 
   void read(long wallMillis) {
     if (wallMillis > 0 && model.level >= 3) {
-      long lag = wallMillis - (reading + model.now - readAt);
+      long lag = wallMillis - wallMillis();
       if (model.level >= 10 && reading > 0 && lag >= 1_000) {
         model.access.countStop(lag);
       }
@@ -29,13 +29,18 @@ final class ModelClock {
     }
   }
 
+  /** The present time by the last reading; 0 without one. */
+  long wallMillis() {
+    return reading == 0 ? 0 : reading + model.now - readAt;
+  }
+
   Stamp stamp() {
     if (reading == 0) {
       return Stamp.NONE;
     }
     long before = model.history.all.getLast().stamp().timeMillis();
     return new Stamp(
-        Math.max(before, reading + model.now - readAt),
+        Math.max(before, wallMillis()),
         principal.equals("lockstep") ? "" : principal.split(" ", -1)[0]);
   }
 }

@@ -25,6 +25,7 @@ import io.lockstep.kv.command.Result.PeriodFinished;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.raft.bytes.Bytes;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,12 @@ public final class ModelLatchesAndPeriods {
     public final TreeSet<Bytes> arrived = new TreeSet<>();
   }
 
+  public enum IntervalRule {
+    PERIOD_CORRECTED,
+    SKEW_TOLERATED,
+    KEPT_OUT_BY_OTHER_PERIOD
+  }
+
   /** A period that is claimed or finished. */
   private static final class Period {
     Bytes name;
@@ -45,9 +52,14 @@ public final class ModelLatchesAndPeriods {
     long token;
     LeaseId lease;
     boolean done;
+    boolean exclusive;
   }
 
   public final TreeMap<Bytes, Latch> latches = new TreeMap<>();
+
+  /** How often each rule for intervals has decided a claim. */
+  public final TreeMap<IntervalRule, Integer> ruleCounts = new TreeMap<>();
+
   private final List<Period> periods = new ArrayList<>();
   private final KvModel model;
 
@@ -92,17 +104,29 @@ public final class ModelLatchesAndPeriods {
   }
 
   private Result claim(ClaimOnce command) {
+    boolean exclusive = command.lengthMillis() > 0;
+    if (exclusive && model.level < 10) {
+      return new Failure.LevelTooLow(10);
+    }
     if (command.name().isEmpty() || command.name().length() > 1024) {
       return new KeyLengthInvalid(1024);
     }
     if (!model.leases.ttlAllowed(command.ttlMillis())) {
       return model.leases.ttlFailure();
     }
+    long due = exclusive ? correctedStart(command) : 0;
+    Bytes period = due == 0 ? command.period() : periodAt(due);
     for (Period existing : periods) {
-      if (existing.name.equals(command.name()) && existing.period.equals(command.period())) {
+      if (existing.name.equals(command.name()) && existing.period.equals(period)) {
         return existing.done
-            ? new PeriodDone(existing.token)
-            : new PeriodRunning(existing.token, model.leases.expiresIn(existing.lease));
+            ? new PeriodDone(existing.token, due)
+            : new PeriodRunning(existing.token, model.leases.expiresIn(existing.lease), due);
+      }
+    }
+    for (Period other : periods) {
+      if (exclusive && other.exclusive && !other.done && other.name.equals(command.name())) {
+        ruleCounts.merge(IntervalRule.KEPT_OUT_BY_OTHER_PERIOD, 1, Integer::sum);
+        return new PeriodRunning(other.token, model.leases.expiresIn(other.lease));
       }
     }
     Failure refusal = model.quotaRefusal(912L + command.name().length());
@@ -111,14 +135,36 @@ public final class ModelLatchesAndPeriods {
     }
     Period claimed = new Period();
     claimed.name = command.name();
-    claimed.period = command.period();
+    claimed.period = period;
+    claimed.exclusive = exclusive;
     claimed.token = model.history.next();
     claimed.lease = new LeaseId(model.index, command.nonce());
     periods.add(claimed);
     model.leases.start(claimed.lease, command.ttlMillis());
     model.history.once(OnceChange.CLAIMED, claimed.name, claimed.period, claimed.token);
     return new PeriodClaimed(
-        claimed.token, claimed.lease, command.ttlMillis(), command.ttlMillis());
+        claimed.token, claimed.lease, command.ttlMillis(), command.ttlMillis(), due);
+  }
+
+  /** The start of the leader's interval if that replaces the claim's period, and otherwise 0. */
+  private long correctedStart(ClaimOnce command) {
+    long wall = model.clock.wallMillis();
+    long length = command.lengthMillis();
+    long start = wall / length * length;
+    if (wall == 0 || command.period().equals(periodAt(start))) {
+      return 0;
+    }
+    long skew = Math.min(30_000, length / 4);
+    boolean tolerated =
+        (command.period().equals(periodAt(start - length)) && wall - start < skew)
+            || (command.period().equals(periodAt(start + length)) && start + length - wall <= skew);
+    ruleCounts.merge(
+        tolerated ? IntervalRule.SKEW_TOLERATED : IntervalRule.PERIOD_CORRECTED, 1, Integer::sum);
+    return tolerated ? 0 : start;
+  }
+
+  private static Bytes periodAt(long startMillis) {
+    return Bytes.utf8(Instant.ofEpochMilli(startMillis).toString());
   }
 
   private Result finish(FinishOnce command) {

@@ -296,10 +296,11 @@ public final class CommandGenerator {
     return this;
   }
 
-  /** Adds resizes that stop all tasks, and forced releases that name a lease. */
+  /** Adds resizes that stop all tasks, forced releases that name a lease, and intervals. */
   public CommandGenerator withTenthLevel() {
     shards.addTenthLevel();
     locks.addTenthLevel();
+    ids.addTenthLevel();
     return this;
   }
 

@@ -11,11 +11,13 @@ import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.TakeIds;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.IdsReserved;
 import io.lockstep.kv.command.Result.PeriodClaimed;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.raft.bytes.Bytes;
+import java.time.Instant;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +29,21 @@ final class IdGenerator {
   private final SplittableRandom random;
   private @Nullable IdsReserved block;
   private long claimed;
+  private boolean intervals;
+
+  /** The start of the last period that the cluster has chosen. It stands for the client's clock. */
+  private long clockMillis;
 
   IdGenerator(SplittableRandom random) {
     this.random = random;
   }
 
-  /** Remembers a block or a claim, for later commands. */
+  /** Adds claims whose period comes from the client's clock. */
+  void addTenthLevel() {
+    intervals = true;
+  }
+
+  /** Remembers a block, a claim or a time, for later commands. */
   void learn(Result result) {
     if (result instanceof IdsReserved reserved && (block == null || random.nextInt(3) == 0)) {
       block = reserved;
@@ -40,9 +51,20 @@ final class IdGenerator {
     if (result instanceof PeriodClaimed claim) {
       claimed = claim.token();
     }
+    long due =
+        switch (result) {
+          case PeriodClaimed claim -> claim.dueMillis();
+          case Failure.PeriodRunning running -> running.dueMillis();
+          case Failure.PeriodDone done -> done.dueMillis();
+          default -> 0;
+        };
+    clockMillis = Math.max(clockMillis, due);
   }
 
   Command next(boolean invalid) {
+    if (intervals && random.nextInt(3) == 0) {
+      return claimOfInterval();
+    }
     return switch (random.nextInt(13)) {
       case 7, 8 -> arrive(invalid);
       case 9, 10, 11 -> once(invalid);
@@ -85,6 +107,16 @@ final class IdGenerator {
     long ttl =
         random.nextInt(10) == 0 ? random.nextLong(100_000_000) : random.nextInt(1_000, 60_000);
     return new ClaimOnce(name, period, ttl, random.nextLong());
+  }
+
+  /** The names are those of the other claims, which must neither keep it out nor be kept out. */
+  private ClaimOnce claimOfInterval() {
+    Bytes name = Bytes.utf8("once-" + random.nextInt(4) / 3);
+    // The tolerated skew is a quarter of the short interval, and less of the long one.
+    long length = random.nextBoolean() ? 20_000 : 160_000;
+    long start = (clockMillis / length + random.nextInt(-1, 2)) * length;
+    Bytes period = Bytes.utf8(Instant.ofEpochMilli(start).toString());
+    return new ClaimOnce(name, period, random.nextInt(1_000, 60_000), random.nextLong(), 0, length);
   }
 
   private Command worker(boolean invalid) {
