@@ -272,7 +272,7 @@ class Acquisition(Generic[G]):
 
     def _hold(self, granted: Response, expiry: Expiry, own_lease: OwnLease | None) -> Acquired:
         target, token, lease_id = self._target, granted.body["token"], granted.body["lease"]
-        due, period = None, granted.body.get("period", self._fields.get("period", ""))
+        due, period = None, str(granted.body.get("period", self._fields.get("period", "")))
         if "cron" in self._fields:
             due = read_due(granted.body["due"])
         is_shared = self._fields.get("mode") == "shared"

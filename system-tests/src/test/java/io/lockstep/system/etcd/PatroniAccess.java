@@ -1,6 +1,5 @@
 package io.lockstep.system.etcd;
 
-
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.ManualRoles;
 import io.lockstep.system.harness.ProcessCertificates;

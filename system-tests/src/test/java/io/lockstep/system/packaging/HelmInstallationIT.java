@@ -8,84 +8,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lockstep.system.etcd.ControlPlane;
-import io.lockstep.system.harness.EtcdServer;
 import io.lockstep.system.harness.Program;
-import io.lockstep.system.harness.Tools;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Instant;
 import java.util.List;
-import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
-/**
- * Follows docs/how-to/run-on-kubernetes.md with a real API server and real controllers. Each test
- * has its own namespace, whose pods run as processes.
- */
-@Timeout(900)
+/** Follows docs/how-to/run-on-kubernetes.md. */
 @Isolated("the API server and the members fill both processors")
-class HelmInstallationIT {
-  private static final String CONTROLLERS =
-      "statefulset,job,disruption,persistentvolumeclaim-protection-controller";
+class HelmInstallationIT extends KubernetesFixture {
   private static final String UPGRADE = block("helm upgrade").strip();
   private static final String ADMINISTRATOR = block("--roles root").strip();
   private static final String PODS = "kubectl get pods -l app=lockstep -o " + uids();
   private static final String CLAIMS = "kubectl get pvc -l app=lockstep -o " + uids();
   private static final String SECRETS =
       "kubectl get secrets --field-selector type=Opaque -o jsonpath='{.items[*].data}'";
-  private static final String SELECTORS =
-      "kubectl get statefulsets,services,pdb -o jsonpath='{.items[*].spec.selector}'";
-  private static final String RESTART = "examples/kubernetes/restart.sh";
   private static final String AWAIT_READY =
       "kubectl wait statefulset -l app=lockstep --for=jsonpath={.status.readyReplicas}=1"
           + " --timeout=5m";
   private static final ObjectMapper JSON = new ObjectMapper();
-
-  @TempDir static Path folder;
-  private static Path home;
-  private static EtcdServer etcd;
-  private static ControlPlane kubernetes;
-  private static PodRunner pods;
-  private static NewUser user;
-
-  @BeforeAll
-  static void start() throws Exception {
-    ControlPlane.assumeInstalled();
-    Tools.require("tini", "tini");
-    Tools.require("openssl", "openssl");
-    Tools.require("curl", "curl");
-    home = Files.createDirectory(folder.resolve("home"));
-    user = Chart.user(home);
-    // Creates the class cache, which the image has too, and then fails for the missing options.
-    user.run("lockstep node || [ $? = 2 ]");
-    etcd = new EtcdServer(Program.ETCD.resolve("etcd"), folder);
-    kubernetes = new ControlPlane(folder, CONTROLLERS);
-    pods = new PodRunner(kubernetes, folder);
-    kubernetes.start(List.of(URI.create(etcd.url())));
-    pods.connect(user).set("LOCKSTEP_CERTS", "client").set("LOCKSTEP_TIMEOUT", "2m");
-    user.set("LOCKSTEP_ENDPOINTS", "https://lockstep:" + pods.clientPort());
-    user.set("KUBECONFIG", kubernetes.kubeconfig());
-  }
-
-  @AfterAll
-  static void stop() {
-    if (pods != null) {
-      pods.close();
-      kubernetes.close();
-      etcd.close();
-    }
-  }
 
   @Test
   void apiServerAcceptsEveryOption() throws Exception {
@@ -290,98 +234,6 @@ class HelmInstallationIT {
   }
 
   @Test
-  void dependencyOnTheReleasedChartKeepsItsName() throws Exception {
-    useNamespace("dependency");
-    pods.leavePending(pod -> true);
-    run(Chart.parent(Chart.released()) + "helm install shop shop");
-    String before = run(SELECTORS);
-    run(Chart.parent("lockstep-chart-*.tgz") + "helm upgrade shop shop");
-    assertTrue(run("helm template shop shop").contains("name: shop-n1\n"));
-    String enable = "helm upgrade shop shop --set lockstep.enabled=true";
-    fails(enable, "set fullnameOverride=shop");
-    run(enable + ",lockstep.fullnameOverride=shop");
-    assertEquals(before, run(SELECTORS));
-    fails("RELEASE=shop WAIT_SECONDS=1 " + RESTART, "Gave up after 1 s");
-  }
-
-  /** The value {@code enabled} changes the names of a dependency, and so its volumes. */
-  @ParameterizedTest
-  @CsvSource({
-    "added, members=1, enabled=true, shop",
-    "removed, enabled=true, members=1, shop-lockstep"
-  })
-  void renderedDependencyStartsNoSecondClusterUnderAnotherName(
-      String namespace, String before, String after, String name) throws Exception {
-    useNamespace(namespace);
-    pods.leavePending(pod -> true);
-    run(Chart.parent("lockstep-chart-*.tgz"));
-    String apply =
-        "helm template shop shop --set lockstep.members=1,lockstep.%s | kubectl apply -f -";
-    run(apply.formatted(before) + "; kubectl delete job --all");
-    run("kubectl wait pvc data-" + name + "-n1-0 --for=create --timeout=2m");
-    pods.leavePending(pod -> pod.contains(name + ".certificates"));
-
-    run(apply.formatted(after));
-
-    String phases = "{.items[*].status.phase}";
-    Program.until(
-        "the end of the job", () -> get("pods", phases).matches(".*(Failed|Succeeded).*"));
-    assertEquals("", run("kubectl get secrets -o name"), "members start only with certificates");
-    assertTrue(pods.logs().contains("set fullnameOverride=" + name + "."), pods.logs());
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "issued-added, members=1, shop, enabled=true, shop-lockstep",
-    "issued-removed, enabled=true, shop-lockstep, members=1, shop"
-  })
-  void renderedDependencyWithCertManagerStartsNoSecondClusterUnderAnotherName(
-      String namespace, String before, String name, String after, String newName) throws Exception {
-    useNamespace(namespace);
-    run("kubectl apply -f \"$FIXTURES/definitions.yaml\"");
-    run("kubectl wait crd --all --for=condition=established --timeout=2m");
-    String apply =
-        "helm template %s shop --set lockstep.members=1,lockstep.%s"
-            + ",lockstep.certManager.enabled=true,lockstep.certManager.issuer.name=ca"
-            + " | kubectl apply -f -";
-    run(Chart.parent(Chart.released()) + apply.formatted("shop", before));
-    run("kubectl wait pvc data-" + name + "-n1-0 --for=create --timeout=2m");
-    Instant created =
-        Instant.parse(get("pvc data-" + name + "-n1-0", "{.metadata.creationTimestamp}"));
-    Program.until("a later timestamp", () -> Instant.now().isAfter(created.plusSeconds(1)));
-
-    run(Chart.parent("lockstep-chart-*.tgz") + apply.formatted("shop", after));
-
-    assertFalse(hasItsSecrets(newName), "the renamed member waits for the job");
-    run("kubectl wait job --all --for=jsonpath={.status.failed} --timeout=2m");
-    assertFalse(hasItsSecrets(newName), "the job withholds a secret");
-    assertTrue(pods.logs().contains("set fullnameOverride=" + name + "."), pods.logs());
-
-    String repeat =
-        "kubectl delete job --all; "
-            + apply
-            + "; kubectl wait job --all --for=condition=complete --timeout=2m";
-    run(repeat.formatted("shop", before));
-    assertTrue(hasItsSecrets(name), "the first name still works");
-
-    String running = " --subresource=status -p '{\"status\":{\"phase\":\"Running\"}}'";
-    run("kubectl patch pod " + newName + "-n1-0" + running);
-    run(repeat.formatted("shop", after));
-    assertTrue(hasItsSecrets(newName), "a cluster that runs beside an older volume goes on");
-
-    run(repeat.formatted("fresh", before));
-    assertTrue(hasItsSecrets(name.replace("shop", "fresh")), "a new installation starts");
-  }
-
-  /** Whether each secret of n1 exists, or would come from cert-manager. */
-  private static boolean hasItsSecrets(String name) throws Exception {
-    String present =
-        get("secrets", "{.items[*].metadata.name}") + " " + get("certificates", "{..secretName}");
-    String needed = get("statefulset " + name + "-n1", "{..secretName}");
-    return List.of(present.split(" ")).containsAll(List.of(needed.split(" ")));
-  }
-
-  @Test
   void renderedTrialKeepsItsCertificatesAndGrowsToThreeMembers() throws Exception {
     useNamespace("trial");
     renderAndApply("--set members=1");
@@ -555,18 +407,6 @@ class HelmInstallationIT {
             .formatted(PodRunner.address(member), pods.clientPort(), host, path));
   }
 
-  private static void useNamespace(String name) throws Exception {
-    pods.use(name);
-    run(
-        """
-        rm -rf ca client n1 n2 n3; : > values.yaml
-        kubectl get namespace %1$s || kubectl create namespace %1$s
-        kubectl label namespace %1$s pod-security.kubernetes.io/enforce=restricted
-        kubectl config set-context --current --namespace %1$s
-        """
-            .formatted(name));
-  }
-
   private static void awaitPods(int count) {
     Program.until(count + " pods", () -> run("kubectl get pods -o name").lines().count() == count);
   }
@@ -582,36 +422,5 @@ class HelmInstallationIT {
 
   private static String uids() {
     return "jsonpath='{range .items[*]}{.metadata.uid} {end}'";
-  }
-
-  private static String get(String objects, String path) throws Exception {
-    return run("kubectl get " + objects + " -o \"jsonpath=" + path + "\"");
-  }
-
-  private static String run(String script) throws Exception {
-    Program program = runWithPods(script);
-    assertEquals(0, program.awaitStatus(), script + "\n" + program.log() + pods.logs());
-    return program.output();
-  }
-
-  private static void fails(String script, String cause) throws Exception {
-    runWithPods(script).failsWith(cause);
-  }
-
-  /** Runs the pods until the script ends. */
-  private static Program runWithPods(String script) throws Exception {
-    Program program = user.start(script);
-    try {
-      Program.until(
-          script,
-          () -> {
-            pods.sync();
-            return !program.isAlive();
-          });
-      return program;
-    } catch (ConditionTimeoutException late) {
-      PodRunner.killWithChildren(program);
-      throw new AssertionError(program.output() + program.log() + pods.logs(), late);
-    }
   }
 }
