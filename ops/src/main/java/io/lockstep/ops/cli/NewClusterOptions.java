@@ -64,7 +64,7 @@ final class NewClusterOptions {
     void create(RecoveredState origin, String source, @Nullable Path survivor)
         throws StartupException {
       DirectoryOwner owner = new DirectoryOwner(directory, survivor);
-      NewCluster made = make(origin);
+      NewCluster made = make(origin.withoutTokensExpiredAt(System.currentTimeMillis()));
       out.println(source);
       made.printResult(out, directory);
       owner.assign(out);

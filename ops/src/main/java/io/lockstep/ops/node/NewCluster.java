@@ -56,7 +56,7 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
   public static NewCluster make(
       Path directory, NodeId id, NodeConfig.Journal journal, RecoveredState origin, long above)
       throws StartupException {
-    State before = origin.withoutTokensExpiredAt(System.currentTimeMillis()).state();
+    State before = origin.state();
     String refusal = NewEpoch.refusal(before, above);
     if (refusal != null) {
       throw new StartupException(ExitCode.USAGE, refusal);

@@ -27,7 +27,7 @@ public record RecoveredState(
   }
 
   /** Returns this state without the tokens that have expired by this time of the wall clock. */
-  RecoveredState withoutTokensExpiredAt(long wallMillis) {
+  public RecoveredState withoutTokensExpiredAt(long wallMillis) {
     long saved = state.clusterTimeMillis();
     long now = saved + state.log().clock().lagMillis(wallMillis, saved);
     return without(token -> !state.access().table().isValid(token, now));
