@@ -126,6 +126,15 @@ class NestedBlocksTest(LeasesTestCase):
             ran.append("afterwards")
         self.assertEqual(["with another client", "afterwards"], ran)
 
+    def test_completed_claim_does_not_stop_an_inner_block(self):
+        with self.ls.once(self.name, period="before", ttl=TTL) as claim:
+            claim.complete()
+            with self.inner() as inner:
+                self.assertFalse(catches_check(inner))
+        with self.ls.once(self.name, period="inside", ttl=TTL) as claim, self.inner() as inner:
+            claim.complete()
+            self.assertFalse(catches_check(inner) or inner.stop.is_set())
+
     def test_outer_doubt_stops_the_inner_block(self):
         for outer in (
             lambda: self.ls.lock(self.name, ttl=TTL, max_hold=60),

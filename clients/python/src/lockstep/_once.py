@@ -60,6 +60,7 @@ class Claim(Grant):
             raise
 
     def _complete(self) -> None:
+        self._end_enclosure()
         if self._timer.is_inherited():
             raise self._timer.lost_error()
         # The request ends the lease, so a concurrent renewal would report a loss.

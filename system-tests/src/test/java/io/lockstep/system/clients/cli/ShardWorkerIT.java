@@ -229,7 +229,9 @@ class ShardWorkerIT {
           grep SigIgn /proc/self/status; echo "$1"; } > $0; exit 127'
         sh -c "$show" direct $'\\xfe *'
         lockstep shard "$1" --count 1 -- sh -c "$show" sharded $'\\xfe *'
-        diff -a direct sharded
+        # The guard finds daemons by one more descriptor.
+        diff -a direct sharded | grep -a '^[<>]' > differences
+        [[ $(< differences) =~ ^'> '[12][0-9]$ ]] || { cat differences >&2; exit 1; }
         """;
     try (Job job = Job.shell(folder, endpoint, script, group)) {
       job.ok();
