@@ -39,6 +39,7 @@ record Tab(String label, String code) {
             "--spring.task.execution.shutdown.await-termination-period=1h"};
           Thread.currentThread().setContextClassLoader(Main.class.getClassLoader());
           var application = new SpringApplication(Main.class, Planner.class);
+          System.setProperty("lockstep.lock-prefix", "planner/"); // The tests have ShedLock.
           application.run(options).getBean(java.util.concurrent.Executor.class).execute(() -> {
             System.out.println("job started");
             while (!new java.io.File("exit").exists()) {

@@ -188,11 +188,13 @@ class PortsOfANewClusterIT {
       throws IOException {
     try (RawHttpClient.Connection connection = http.connect()) {
       connection.send(method, target, body.getBytes(UTF_8), headers);
-      RawHttpClient.Response response = connection.answerOrStreamHead(false);
+      RawHttpClient.Response head = connection.head();
+      if (head.status() != 400) {
+        return head.status() == 401 || head.status() == 403;
+      }
       // As in etcd, a gRPC call without credentials is an invalid argument.
-      return response.status() == 401
-          || response.status() == 403
-          || response.text().contains("etcdserver: user name is empty");
+      byte[] error = connection.read(Integer.parseInt(head.header("content-length")));
+      return new String(error, UTF_8).contains("etcdserver: user name is empty");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.lockstep.system.server.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.ClusterMembers;
@@ -94,7 +95,7 @@ class LoneFounderIT {
     int status = emptied.start().awaitExit(START);
     assertTrue(status == 71 || status == 73, emptied::logTail);
     assertTrue(emptied.logTail().contains("--join") || status == 73, emptied::logTail);
-    Folders.delete(founder.data);
+    assertFalse(Files.exists(founder.data), "no new directory is in the way of the data");
     Files.move(kept, founder.data);
     founder.start().awaitReady(START);
   }
