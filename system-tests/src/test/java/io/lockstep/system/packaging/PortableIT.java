@@ -158,7 +158,7 @@ class PortableIT {
     Supplier<Integer> folders =
         () -> data.toFile().list((_, name) -> name.startsWith("lockstep")).length;
     List<ProcessHandle> processes;
-    try (Program run = user.start("exec " + tests)) {
+    try (Program run = user.start("exec env -u LOCKSTEP_ENDPOINTS " + tests)) {
       processes = descendantsAfterBegin(run);
       assertEquals(1, folders.get());
     }
