@@ -47,9 +47,13 @@ public final class PlainPorts {
     json.endArray();
   }
 
+  /** The principal of a client without credentials at the plain port with this address. */
+  public static Principal anonymousAt(String address) {
+    return LOOPBACK.matcher(address).matches() ? Principal.LOOPBACK : Principal.ANONYMOUS;
+  }
+
   private static String writers(KvView view, String address) {
-    Principal client =
-        LOOPBACK.matcher(address).matches() ? Principal.LOOPBACK : Principal.ANONYMOUS;
+    Principal client = anonymousAt(address);
     if (!view.access().isEnforcedFor(client.text())) {
       return "anyone";
     }

@@ -1,5 +1,6 @@
 package io.lockstep.http.tree;
 
+import io.lockstep.http.cluster.PlainPorts;
 import io.lockstep.http.request.ImportProblems;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.server.Exchange;
@@ -9,6 +10,7 @@ import io.lockstep.kv.apply.ImportCheck;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.ImportState;
 import io.lockstep.kv.command.ImportedNode;
+import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.tree.ZnodePaths;
@@ -80,6 +82,9 @@ final class ImportComparison {
   /** Writes the settings that decide whether ZooKeeper's clients work after the import. */
   private void writeSettings(JsonWriter json) {
     ClientPorts ports = bodies.coordinator().ports();
+    boolean hasOnlyPlainPort = ports.zooKeeperTls().isEmpty();
+    Principal client =
+        hasOnlyPlainPort ? PlainPorts.anonymousAt(ports.zooKeeperPlain()) : Principal.ANONYMOUS;
     json.name("settings")
         .begin()
         .field("tls_port", !ports.zooKeeperTls().isEmpty())
@@ -88,7 +93,7 @@ final class ImportComparison {
         .field("sasl_required", ports.requiresSasl())
         .field("request_bytes_max", bodies.dataBytesMax())
         .field("timeout_ms_max", ports.timeoutMillisMax())
-        .field("enforced", view.access().mode().enforces())
+        .field("enforced", view.access().isEnforcedFor(client.text()))
         .end();
     json.name("digest_users").beginArray();
     users.forEach(json::value);
