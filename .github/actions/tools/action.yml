@@ -9,6 +9,9 @@ runs:
         apt-get install -q -y --no-install-recommends maven
         # The checkout belongs to the runner's user, and the steps run as root.
         git config --system --add safe.directory "$GITHUB_WORKSPACE"
+        # The cache of setup-java is under $HOME. Maven uses root's home, which is another folder in a container job.
+        mkdir -p "$HOME/.m2"
+        ln -s "$HOME/.m2" /root/.m2
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
