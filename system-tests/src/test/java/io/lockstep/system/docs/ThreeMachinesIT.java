@@ -84,6 +84,7 @@ class ThreeMachinesIT {
       List<Block> setUp = blocks(RUN, "");
       int loss = setUp.indexOf(blocks(RUN, "## 5. Test the loss of a machine").getFirst());
       paste(setUp.subList(0, loss));
+      machines.get("n1").run("test -s /opt/lockstep/lockstep.aot");
       controlAccess();
       paste(setUp.subList(loss, setUp.size()));
       start(network.add("n4"), directory, programs);
@@ -165,9 +166,6 @@ class ThreeMachinesIT {
     machines.get("n4").run("poweroff");
     start(machines.get("n1").host, directory, programs);
     install("n1");
-    own.run("scp -r n1 root@n1.example:/etc/lockstep/tls");
-    String configure = blocks(RUN, "## 3. Start the nodes").getFirst().script();
-    machines.get("n1").run(configure.substring(0, configure.indexOf("sudo systemctl")));
     paste(RESTORE, "");
     assertEquals("green", own.run(CURL + "https://n3.example:8400/v1/kv/color?raw"));
   }
@@ -213,7 +211,8 @@ class ThreeMachinesIT {
 
   /** Replaces programs that cannot run in a namespace: systemctl, ssh and poweroff. */
   private static void replacePrograms(Path programs, Path directory) {
-    Machine.program(programs, "sudo", "exec \"$@\"\n");
+    // The load of a whole `prepare` would add minutes to the five installations.
+    Machine.program(programs, "sudo", "[ \"$2\" != prepare ] || exec \"$@\" --quick\nexec \"$@\"\n");
     Machine.program(
         programs,
         "scp",
