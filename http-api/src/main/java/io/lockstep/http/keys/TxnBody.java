@@ -115,11 +115,14 @@ final class TxnBody {
   private static Compare compareKeys(JsonBody json) {
     Bytes key = json.bytes("key", "key_b64");
     Bytes prefix = json.bytes("prefix", "prefix_b64");
-    if ((key == null) == (prefix == null)) {
+    if (key != null && prefix != null) {
+      throw json.refuse("key", "conflicts with 'prefix': send two conditions");
+    }
+    if (key == null && prefix == null) {
       throw json.refuse(
           "key",
-          "is missing or conflicts: send exactly one of key, prefix, lock, election, semaphore,"
-              + " once, shard, fence, alive");
+          "is missing: a condition needs one of key, prefix, lock, election, semaphore, once,"
+              + " shard, fence, alive");
     }
     if (key != null) {
       Keys.require(key);
@@ -149,13 +152,14 @@ final class TxnBody {
         OPERANDS.stream()
             .filter(name -> json.has(name) || withoutLease && name.equals("lease"))
             .toList();
-    if (given.size() != 1) {
+    if (given.isEmpty()) {
       throw json.refuse(
-          given.isEmpty() ? existence : given.get(1),
-          "is missing or conflicts: send exactly one of "
-              + existence
-              + ", "
-              + String.join(", ", OPERANDS));
+          existence,
+          "is missing: a condition needs one of " + existence + ", " + String.join(", ", OPERANDS));
+    }
+    if (given.size() > 1) {
+      throw json.refuse(
+          given.get(1), "conflicts with '" + given.getFirst() + "': send two conditions");
     }
     return switch (given.getFirst()) {
       case "mod_revision" -> new Operand.ModRevision(json.number("mod_revision", 0, 0));
@@ -193,10 +197,11 @@ final class TxnBody {
         OPERATIONS.stream()
             .filter(operation -> json.has(operation) || json.has(operation + "_b64"))
             .toList();
-    if (given.size() != 1) {
-      throw json.refuse(
-          given.isEmpty() ? "put" : given.get(1),
-          "is missing or conflicts: send exactly one of put, add, get, delete");
+    if (given.isEmpty()) {
+      throw json.refuse("put", "is missing: a step needs one of put, add, get, delete");
+    }
+    if (given.size() > 1) {
+      throw json.refuse(given.get(1), "conflicts with '" + given.getFirst() + "': send two steps");
     }
     String name = given.getFirst();
     Bytes key = json.bytes(name, name + "_b64");

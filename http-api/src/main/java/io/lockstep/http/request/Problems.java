@@ -207,8 +207,13 @@ public final class Problems {
   private static Problem ofCondition(
       Failure.ConditionFailed failed, @Nullable KeyCondition condition) {
     ProblemCode code = codeOf(condition);
-    Problem problem = Problem.of(code, code.meaning());
     KeyMeta current = failed.current();
+    Problem problem =
+        Problem.of(
+            code,
+            condition instanceof KeyCondition.RevisionIs(long required)
+                ? revisionMismatch(required, current)
+                : code.meaning());
     if (current == null) {
       return problem.with(new Problem.Member.Json("current", jsonNull()));
     }
@@ -221,6 +226,17 @@ public final class Problems {
       json.content(failed.value());
     }
     return problem.with(new Problem.Member.Json("current", json.end()));
+  }
+
+  private static String revisionMismatch(long required, @Nullable KeyMeta current) {
+    if (required == 0) {
+      return "If-Match has no tag that a key can match: send its mod_revision, without W/";
+    }
+    return "the condition requires mod_revision "
+        + required
+        + ", but the key "
+        + (current == null ? "does not exist" : "has " + current.modRevision())
+        + ": read the key again";
   }
 
   private static JsonWriter jsonNull() {

@@ -3,6 +3,7 @@ package io.lockstep.http.keys;
 import static io.lockstep.http.fixture.Row.refused;
 import static io.lockstep.http.fixture.Row.success;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -12,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Has one row for each reason to refuse a transaction or a change of a counter. */
@@ -43,6 +45,32 @@ class TxnStatusTest {
 
   private static Row badField(String body) {
     return refused("POST", "/v1/txn", 400, "bad-field").body(body);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"value":"x"} | 'if[0].key' is missing: a condition needs one of key,
+          {"key":"a"} | 'if[0].exists' is missing: a condition needs one of exists,
+          {"key":"a","prefix":"b"} | 'if[0].key' conflicts with 'prefix'
+          {"key":"a","version":1,"value":"x"} | 'if[0].value' conflicts with 'version'
+          """,
+      quoteCharacter = '`')
+  void refusalOfAConditionNamesTheRuleThatFailed(String condition, String rule) throws Exception {
+    String detail = http.post("/v1/txn", condition(condition)).json().get("detail").asText();
+
+    assertTrue(detail.startsWith("field " + rule), detail);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"there,has [0-9]+", "absent,does not exist"})
+  void revisionMismatchNamesBothRevisions(String key, String found) throws Exception {
+    String detail =
+        http.put("/v1/kv/" + key + "?if_revision=99", "y").json().get("detail").asText();
+
+    assertTrue(detail.matches(".* mod_revision 99, but the key " + found + ": .*"), detail);
   }
 
   static List<Row> conditions() {
