@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.lockstep.cli.common.Invocation;
 import io.lockstep.client.Json;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,9 @@ public final class CannedNode implements AutoCloseable {
 
   /** The width of the terminal that gets the output; 0 for a pipe. */
   int columns;
+
+  /** The standard input of each command. */
+  byte[] input = {};
 
   /** The output of the last command, with all its spaces. */
   String output = "";
@@ -71,7 +75,7 @@ public final class CannedNode implements AutoCloseable {
         columns == 0
             ? Map.of("LOCKSTEP_ENDPOINTS", endpoint())
             : Map.of("LOCKSTEP_ENDPOINTS", endpoint(), "COLUMNS", "" + columns, "NO_COLOR", "1");
-    InputStream in = InputStream.nullInputStream();
+    InputStream in = new ByteArrayInputStream(input);
     int actual =
         Main.run(
             new Invocation(environment, in, out, err, columns > 0, false), arguments.split(" "));

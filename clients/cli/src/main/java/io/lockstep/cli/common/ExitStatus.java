@@ -6,6 +6,10 @@ public final class ExitStatus {
   public static final int REFUSED = 1;
   public static final int USAGE = 2;
   public static final int UNREACHABLE = 69;
+
+  /** A transaction was applied, but the response that named its branch got lost. */
+  public static final int BRANCH_UNKNOWN = 74;
+
   public static final int BUSY = 75;
   public static final int LOST = 76;
   public static final int NO_PERMISSION = 77;

@@ -1,5 +1,7 @@
 package io.lockstep.cli.data;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -8,6 +10,7 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.StrictText;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,11 +19,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and validates a whole file for {@code kv import}, and detects its format. */
 final class ImportFile {
   private static final String FORMATS =
-      "import reads the JSON of 'lockstep kv export', 'consul kv export' and 'etcdctl get -w json'";
+      "import reads the JSON of 'lockstep kv export', 'consul kv export' and 'etcdctl get -w json',"
+          + " or keys in the form {\"items\":[{\"key\":\"app/color\",\"value\":\"blue\"}]}";
+
+  private static final int HEAD_BYTES = 512;
 
   /** An estimate of the memory that an entry needs beside its key and value. */
   private static final int ENTRY_BYTES = 200;
@@ -52,7 +59,16 @@ final class ImportFile {
    * @throws CommandException with the line and the cause if the file is malformed
    */
   static Content read(InputStream in, String name, Bytes prefix) throws IOException {
-    try (JsonParser parser = new JsonFactory().createParser(StrictText.reader(in))) {
+    InputStream buffered = new BufferedInputStream(in);
+    if (isBinary(buffered)) {
+      throw CommandException.usage(
+          name
+              + " is a binary file, not JSON. Restore a snapshot of etcd in etcd, and copy its keys"
+              + " with 'lockstep import-etcd'. Restore one of Consul in Consul, and run 'consul kv"
+              + " export'. Convert a backup of Lockstep with 'lockstep backup extract'. Unpack a"
+              + " compressed file. Nothing was imported");
+    }
+    try (JsonParser parser = new JsonFactory().createParser(StrictText.reader(buffered))) {
       ImportFile file = new ImportFile(parser, prefix);
       try {
         file.readDocument();
@@ -65,6 +81,14 @@ final class ImportFile {
     } catch (CharacterCodingException e) {
       throw Input.notText(name);
     }
+  }
+
+  /** Whether a zero byte is near the start, and no byte-order mark of UTF-16. Consumes nothing. */
+  private static boolean isBinary(InputStream in) throws IOException {
+    in.mark(HEAD_BYTES);
+    String head = new String(in.readNBytes(HEAD_BYTES), ISO_8859_1);
+    in.reset();
+    return head.indexOf(0) >= 0 && head.charAt(0) < 0xfe;
   }
 
   private static String syntaxError(JsonProcessingException e) {
@@ -82,19 +106,35 @@ final class ImportFile {
   }
 
   private void readDocument() throws IOException {
-    JsonToken first = parser.nextToken();
+    JsonToken first = firstToken();
     if (first == JsonToken.START_ARRAY) {
       readEntries(ImportFormat.CONSUL);
     } else if (first == JsonToken.START_OBJECT) {
       readObject();
+    } else if (first == null) {
+      throw new IllegalArgumentException("the file is empty; " + FORMATS);
     } else {
-      String fault = first == null ? "is empty" : "has no list of keys";
-      throw new IllegalArgumentException("the file " + fault + "; " + FORMATS);
+      throw otherText();
     }
     if (parser.nextToken() != null) {
       markLine();
       throw new IllegalArgumentException("a second JSON document begins; import each on its own");
     }
+  }
+
+  private @Nullable JsonToken firstToken() throws IOException {
+    try {
+      return parser.nextToken();
+    } catch (JsonProcessingException e) {
+      throw otherText();
+    }
+  }
+
+  private static IllegalArgumentException otherText() {
+    return new IllegalArgumentException(
+        "the file is not a JSON object or array. Convert YAML or other text first: "
+            + FORMATS
+            + ". To store a whole file in one key, run 'lockstep kv put KEY - < FILE'");
   }
 
   private void readObject() throws IOException {

@@ -28,9 +28,9 @@ public final class PutCommand extends ClusterCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "VALUE",
-      description = "The value (default: the exact bytes of the standard input).",
+      description = "The value, or - for the exact bytes of the standard input (the default).",
       converter = CallerBytes.Any.class)
-  @Nullable String value;
+  String value = "-";
 
   @Option(
       names = "--content-type",
@@ -67,9 +67,9 @@ public final class PutCommand extends ClusterCommand {
     Bytes name = key.single();
     PutOption[] options = options();
     Bytes bytes =
-        value != null
-            ? Input.argument(value, "pass the value on the standard input")
-            : Bytes.of(Input.read("-", invocation(), Input.VALUE_BYTES_MAX));
+        value.equals("-")
+            ? Bytes.of(Input.read(value, invocation(), Input.VALUE_BYTES_MAX))
+            : Input.argument(value, "pass the value on the standard input");
     long revision = lockstep().kv().put(name, bytes, options);
     output()
         .result(

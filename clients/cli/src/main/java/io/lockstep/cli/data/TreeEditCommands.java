@@ -54,7 +54,7 @@ public final class TreeEditCommands {
         index = "1",
         arity = "0..1",
         paramLabel = "DATA",
-        description = "The data, as text.")
+        description = "The data as text, or - for the standard input.")
     @Nullable String data;
 
     @Option(
@@ -74,7 +74,9 @@ public final class TreeEditCommands {
         throw CommandException.usage("give either DATA or --file");
       }
       Json body = Json.object().put("acl", acl == null ? null : TreeOutput.parseAcl(acl));
-      if (data != null) {
+      if ("-".equals(data)) {
+        body.put("data_base64", Input.read("-", invocation(), DATA_BYTES_MAX));
+      } else if (data != null) {
         body.put("data_base64", Input.argument(data, "use --file").toArray());
       } else if (file != null) {
         body.put("data_base64", Input.read(file, invocation(), DATA_BYTES_MAX));

@@ -4,12 +4,14 @@ import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Failures;
 import io.lockstep.cli.common.StrictText;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import picocli.CommandLine.Command;
@@ -21,7 +23,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Run a transaction.",
       "The file has the JSON of POST /v1/txn. The exit status is 1 if a condition does not hold,"
-          + " also if the steps of \"else\" ran."
+          + " also if the steps of \"else\" ran. If a long response gets lost, the transaction is"
+          + " still applied once, but the results of its steps are missing. If either branch can"
+          + " have run, the exit status is then 74."
     },
     footer = "Example: echo '{\"then\":[{\"add\":\"visits\",\"delta\":1}]}' | lockstep txn -")
 public final class TxnCommand extends ClusterCommand {
@@ -36,7 +40,10 @@ public final class TxnCommand extends ClusterCommand {
   @Override
   protected int run() throws IOException {
     Json transaction = read();
-    Json result = api().call(guards.addTo(ApiRequest.post("/v1/txn")).body(transaction)).json();
+    Json result = send(transaction);
+    if (result.text("outcome", "").equals("applied")) {
+      return reportWithoutResults(transaction, result);
+    }
     String branch = result.text("branch");
     if (output().isJson()) {
       output().json(result);
@@ -47,6 +54,45 @@ public final class TxnCommand extends ClusterCommand {
       output().print(table);
     }
     return branch.equals("then") ? ExitStatus.OK : ExitStatus.REFUSED;
+  }
+
+  /** A refusal shows the condition or step that the node names by its position. */
+  private Json send(Json transaction) {
+    try {
+      return api().call(guards.addTo(ApiRequest.post("/v1/txn")).body(transaction)).json();
+    } catch (LockstepException e) {
+      Json problem = e.problem();
+      String list = problem.text("branch", "if");
+      int position = (int) problem.number(problem.has("branch") ? "operation" : "condition", -1);
+      if (position < 0) {
+        throw e;
+      }
+      Bytes item = Bytes.of(transaction.list(list).get(position).toString());
+      CommandException failure = Failures.of(e);
+      throw new CommandException(
+          failure.status(),
+          "%s[%s] %s: %s".formatted(list, position, Fields.preview(item), failure.getMessage()));
+    }
+  }
+
+  /** Of a long response, the cluster stores only the outcome and the revision for a retry. */
+  private int reportWithoutResults(Json transaction, Json outcome) {
+    boolean onlyThen = transaction.list("if").isEmpty() || transaction.list("else").isEmpty();
+    String revision = " at revision " + outcome.number("revision");
+    String lost =
+        "the transaction was applied"
+            + revision
+            + ", but its response got lost and was too long"
+            + " to store";
+    String remedy = ": read the keys with 'lockstep kv get', and do not repeat the transaction";
+    if (!onlyThen) {
+      output().result(outcome, "Ran \"then\" or \"else\"" + revision + ".");
+      throw new CommandException(
+          ExitStatus.BRANCH_UNKNOWN, lost + ", so its branch is unknown" + remedy);
+    }
+    output().result(outcome.put("branch", "then"), "Ran \"then\"" + revision + ".");
+    output().warn(lost + remedy);
+    return ExitStatus.OK;
   }
 
   private Json read() throws IOException {

@@ -11,6 +11,7 @@ import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +92,19 @@ class ImportFileTest {
     assertRefused(items("\"key\":\"\",\"value\":\"\""), "the key has 0 bytes");
     assertRefused(items("\"key\":\"" + "ü".repeat(4_097) + "\",\"value\":\"\""), "8194 bytes");
     assertRefused(items("\"key\":\"a\",\"value\":\"" + "x".repeat(1_572_865) + "\""), "1.5 MiB");
+  }
+
+  @Test
+  void fileOfAnotherFormatIsRefusedWithTheWayToConvertIt() {
+    for (String text :
+        List.of("app:\n  color: blue\n", "---\na: b\n", "# keys\n", "\"a\": b", "A=1")) {
+      assertRefused(text, "Convert YAML or other text first");
+      assertRefused(text, "'lockstep kv put KEY - < FILE'");
+    }
+    assertRefused("{\"color\":\"blue\"}", "keys in the form {\"items\":[{\"key\":");
+    byte[] etcdSnapshot = HexFormat.of().parseHex("00000000000000000400000000000000edda0ced");
+    String refusal = assertThrows(CommandException.class, () -> read(etcdSnapshot)).getMessage();
+    assertTrue(String.valueOf(refusal).contains("'lockstep import-etcd'"), refusal);
   }
 
   private static String items(String fields) {
