@@ -1,6 +1,8 @@
 package lockstep
 
 import (
+	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -39,7 +41,40 @@ func TestWatchAfterARevisionShowsPutAndExpiry(t *testing.T) {
 	wantEqual(t, next().Changes[0].Deleted, true)
 }
 
-func TestRegisteredKeyReturnsAfterADeletionAndEndsWithTheClient(t *testing.T) {
+func TestWatchAfterARevisionThatTheClusterHasNotReachedIsReset(t *testing.T) {
+	c, ctx, name := onNode(t)
+	revision := must(c.Put(ctx, name, []byte("a")))
+	next := pull(t, c.Watch(ctx, name, AfterRevision(revision+1e9)))
+	wantEqual(t, next().Kind, EventReset)
+	wantEqual(t, string(next().Changes[0].Value), "a")
+}
+
+func TestNodeThatIsBehindTheRevisionCausesNoReset(t *testing.T) {
+	c := onMock(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Lockstep-Revision", "5")
+		if r.URL.Path == "/v1/auth" {
+			w.Header().Set("Lockstep-Revision", "6")
+		}
+		fmt.Fprintln(w, `{"event":"change","revision":7}`)
+	})
+	wantEqual(t, pull(t, c.Watch(t.Context(), "k", AfterRevision(6)))().Kind, EventChanges)
+}
+
+func TestRegisteredKeyIsRepairedIfItIsOlderOrHasChangedOnItsLease(t *testing.T) {
+	for found, want := range map[string]bool{
+		`"mod_revision":7,"lease":"own"`:     false,
+		`"mod_revision":5,"lease":"own"`:     true,
+		`"mod_revision":5,"lease":"earlier"`: true,
+		`"mod_revision":9,"lease":"own"`:     true,
+		`"mod_revision":9,"lease":"other"`:   false,
+	} {
+		c := onMock(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, `{"key":"k",%s}`, found) })
+		r := &Registration{client: c, key: "k", lease: "own", revision: 7}
+		wantEqual(t, r.needsRepair(t.Context()), want)
+	}
+}
+
+func TestRegisteredKeyReturnsAfterADeletionOrAChangeAndEndsWithTheClient(t *testing.T) {
 	c, ctx, name := onNode(t)
 	other, _, _ := onNode(t)
 	must(c.Register(ctx, name, []byte("address"), 6*time.Second))
@@ -49,6 +84,9 @@ func TestRegisteredKeyReturnsAfterADeletionAndEndsWithTheClient(t *testing.T) {
 	wantEqual(t, string(next().Changes[0].Value), "address")
 	must(other.Delete(ctx, name))
 	wantEqual(t, next().Changes[0].Deleted, true)
+	lease := next().Changes[0].Lease
+	must(other.Do(ctx, Request{Method: "PUT", Path: "/v1/kv/" + name + "?lease=" + lease, Body: []byte("old")}))
+	wantEqual(t, string(next().Changes[0].Value), "old")
 	wantEqual(t, string(next().Changes[0].Value), "address")
 	c.Close()
 	wantEqual(t, next().Changes[0].Deleted, true)

@@ -16,13 +16,15 @@ type Registration struct {
 	cancel context.CancelFunc
 	done   chan struct{}
 
-	lease  string
-	keeper *keeper // is nil without a lease
+	lease    string
+	keeper   *keeper // is nil without a lease
+	revision int64   // that of the last successful write
 }
 
 // Register writes a key that ends with Close, or ttl after the death of the
-// program. If the key expires in an outage or is deleted, the client writes it
-// again. The context limits only the first write.
+// program. The client writes the key again if it expires in an outage or is
+// deleted, if a restore has undone the write, or if the key changes on its lease.
+// The context limits only the first write.
 func (c *Client) Register(ctx context.Context, key string, value []byte, ttl time.Duration) (*Registration, error) {
 	ctx, cancel := c.whileOpen(ctx)
 	defer cancel()
@@ -52,9 +54,10 @@ func (r *Registration) write(ctx context.Context) error {
 	}
 	keeper := c.keep(context.Background(), "the registration", created, nil)
 	lease := created.lease
-	_, err = c.Put(ctx, r.key, r.value, func(w *write) { w.Query.Set("lease", created.lease) })
+	revision, err := c.Put(ctx, r.key, r.value, func(w *write) { w.Query.Set("lease", created.lease) })
 	if err == nil {
 		keeper, lease, r.keeper, r.lease = r.keeper, r.lease, keeper, lease
+		r.revision = revision
 	}
 	r.endLease(keeper, lease)
 	return err
@@ -71,15 +74,22 @@ func (r *Registration) maintain(ctx context.Context) {
 	defer close(r.done)
 	defer r.client.registrations.Delete(r)
 	for sleep(ctx, min(r.ttl, defaultTTL)/3) {
-		if r.keeper.lost.Err() == nil {
-			// The value of another client stays, so that two do not fight over the key.
-			if _, err := r.client.Get(ctx, r.key); !errors.Is(err, ErrNotFound) {
-				continue
-			}
+		if r.keeper.lost.Err() == nil && !r.needsRepair(ctx) {
+			continue
 		}
 		if err := r.write(ctx); err != nil && ctx.Err() == nil {
 			r.client.warn("the key is not registered, and the client keeps trying", "key", r.key, "error", err)
 		}
 	}
 	r.endLease(r.keeper, r.lease)
+}
+
+// needsRepair leaves a later write that has taken the key off the lease, so
+// that two clients do not fight over the key.
+func (r *Registration) needsRepair(ctx context.Context) bool {
+	found, err := r.client.Get(ctx, r.key)
+	if err != nil {
+		return errors.Is(err, ErrNotFound)
+	}
+	return found.ModRevision < r.revision || found.ModRevision > r.revision && found.Lease == r.lease
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"strconv"
 	"time"
 )
 
@@ -75,6 +76,16 @@ func (s *stream) connect(ctx context.Context) error {
 		return err
 	}
 	defer response.abort()
+	if !s.wasOpened && s.startsBeyond(response) {
+		// The node may only be behind, so a linearizable read decides, which needs no permission.
+		current, err := s.client.Do(ctx, Request{Path: "/v1/auth"})
+		if err != nil {
+			return err
+		} else if s.startsBeyond(current) {
+			response.abort()
+			return s.reset()
+		}
+	}
 	s.wasOpened = true
 	if id, epoch := response.Header.Get("Lockstep-Cluster"), response.Header.Get("Lockstep-Epoch"); id != "" && epoch != "" {
 		s.cluster = url.Values{"cluster": {id}, "epoch": {epoch}}
@@ -118,6 +129,13 @@ func (s *stream) read(ctx context.Context, response *Response) (err error) {
 		}
 	}
 	return err
+}
+
+// startsBeyond reports whether the watch starts after the revision that follows
+// that of the response. A node would wait for it in silence.
+func (s *stream) startsBeyond(response *Response) bool {
+	revision, err := strconv.ParseInt(response.Header.Get("Lockstep-Revision"), 10, 64)
+	return err == nil && s.from > revision+1
 }
 
 func (s *stream) hasMoved() bool { return s.from != 0 && s.moves != s.client.mover.moves.Load() }

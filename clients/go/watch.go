@@ -39,6 +39,7 @@ func Prefix() WatchOption {
 }
 
 // AfterRevision begins with the changes after a revision, in place of the state.
+// A revision that the cluster has not reached causes an [EventReset].
 func AfterRevision(revision int64) WatchOption {
 	return func(s *stream) { s.from = revision + 1 }
 }

@@ -1,4 +1,5 @@
 import { send } from "./call.js";
+import { readKeyValue, type Integer, type Item } from "./encoding.js";
 import { hasCode, messageOf } from "./errors.js";
 import { Keeper } from "./keeper.js";
 import { leaseDeletion, leaseRenewal, Leases } from "./lease.js";
@@ -7,10 +8,15 @@ import type { Transport } from "./transport.js";
 
 const CHECK_INTERVAL_MAX_MS = 5000;
 
-/** A key on a lease. If the lease is lost or the key is deleted, the client writes it again. */
+/**
+ * A key on a lease. The client writes it again if the lease is lost, if the key is deleted, if a
+ * restore has undone the write, or if the key changes on that lease.
+ */
 export class KeptKey {
   readonly #open = new AbortController();
   #keeper: Keeper | undefined;
+  /** The revision of the last successful write. */
+  #revision = 0n;
   #closing: Promise<void> | undefined;
 
   constructor(
@@ -37,7 +43,9 @@ export class KeptKey {
     const renewal = { ...leaseRenewal(lease.id), background: true };
     let spare: Keeper | undefined = new Keeper(transport, "The registration", lease, renewal);
     try {
-      await send(transport, { ...waiting, method: "PUT", path, query: { lease: lease.id }, body });
+      const put = { ...waiting, method: "PUT", path, query: { lease: lease.id }, body };
+      const answer = await send(transport, put);
+      this.#revision = BigInt((answer.json() as { revision: Integer }).revision);
       if (!this.#open.signal.aborted) [this.#keeper, spare] = [spare, this.#keeper];
     } finally {
       await this.#end(spare, waiting);
@@ -53,7 +61,7 @@ export class KeptKey {
   async #maintain(waiting: Waiting): Promise<void> {
     while (await sleep(Math.min(this.ttlMs / 3, CHECK_INTERVAL_MAX_MS), waiting)) {
       try {
-        if (this.#keeper?.lost.aborted || (await this.#isMissing(waiting)))
+        if (this.#keeper?.lost.aborted || (await this.#needsRepair(waiting)))
           await this.#write(waiting);
       } catch (error) {
         const message = `${this.path} is not registered, and the client keeps trying.`;
@@ -63,10 +71,14 @@ export class KeptKey {
     }
   }
 
-  /** The value of another client stays, so that two do not fight over the key. */
-  #isMissing(waiting: Waiting): Promise<boolean> {
+  /** A later write that has taken the key off the lease stays, so that two clients do not fight. */
+  #needsRepair(waiting: Waiting): Promise<boolean> {
     return send(this.transport, { ...waiting, method: "GET", path: this.path }).then(
-      () => false,
+      (answer) => {
+        const { modRevision, lease } = readKeyValue(answer.json() as Item);
+        const isOnLease = lease === this.#keeper?.lease.id;
+        return modRevision < this.#revision || (modRevision > this.#revision && isOnLease);
+      },
       (error: unknown) => hasCode(error, "key-not-found"),
     );
   }

@@ -71,12 +71,16 @@ export class Stream {
       query: { ...this.query, ...start },
       signal,
     });
-    const { "lockstep-cluster": cluster, "lockstep-epoch": epoch } = answer.headers;
-    this.#origin = cluster
-      ? { cluster: String(cluster), epoch: epoch?.toString() }
-      : { ...this.#origin };
     const unlink = onAbort(signal, () => answer.raw.destroy());
     try {
+      if (!this.#origin && (await this.#startsInTheFuture(answer, signal))) {
+        yield* this.#reset();
+        return;
+      }
+      const { "lockstep-cluster": cluster, "lockstep-epoch": epoch } = answer.headers;
+      this.#origin = cluster
+        ? { cluster: String(cluster), epoch: epoch?.toString() }
+        : { ...this.#origin };
       yield* this.#read(answer, signal);
     } finally {
       unlink();
@@ -85,6 +89,17 @@ export class Stream {
     if (signal.aborted || this.#hasMoved) return;
     transport.pool.closeStale(answer.route, 0, transport.renewer.hasLeases);
     transport.routes.failOver(answer.route);
+  }
+
+  /**
+   * Whether the program's revision is from another cluster. A node would wait for it in silence.
+   * The node may only be behind, so a linearizable read decides, which needs no permission.
+   */
+  async #startsInTheFuture(opened: Answer, signal: AbortSignal): Promise<boolean> {
+    const isBeyond = ({ headers }: Answer) =>
+      this.after !== undefined && this.after > Number(headers["lockstep-revision"]);
+    const read = { method: "GET", path: "/v1/auth", signal };
+    return isBeyond(opened) && isBeyond(await send(this.transport, read));
   }
 
   /** Returns to continue on the next node. It ignores the frames of newer versions. */

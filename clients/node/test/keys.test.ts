@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { EventEmitter, once } from "node:events";
 import { test } from "node:test";
 import type { WatchEvent } from "../src/index.js";
-import { connect, mock, onNode } from "./support.js";
+import { connect, GRANTED, mock, onNode } from "./support.js";
 
 async function nextChange(events: AsyncGenerator<WatchEvent, void>): Promise<string> {
   const { value } = await events.next();
@@ -57,7 +58,39 @@ test(
   },
 );
 
-test("a registered key returns after a deletion, and ends with the client", onNode, async (t) => {
+test("a watch after a revision that the cluster has not reached is reset", onNode, async (t) => {
+  const [{ kv }, name] = connect(t);
+  const events = kv.watch(name, { afterRevision: (await kv.put(name, "a")) + 1_000_000_000n });
+  assert.equal((await events.next()).value?.type, "reset");
+  assert.equal((await events.next()).value?.type, "state");
+  await events.return();
+});
+
+test("a node that is behind the revision causes no reset", async (t) => {
+  const { kv } = await mock(t, (request, response) => {
+    response.setHeader("lockstep-revision", request.url === "/v1/auth" ? 6 : 5);
+    response.end('{"event":"change","revision":7}\n');
+  });
+  const events = kv.watch("k", { afterRevision: 6 });
+  assert.equal((await events.next()).value?.type, "changes");
+  await events.return();
+});
+
+test("a registered key is written again if a restore has undone the write", async (t) => {
+  const puts = new EventEmitter();
+  const restored = '{"key":"k","create_revision":5,"mod_revision":5,"lease":"earlier"}';
+  const client = await mock(t, ({ method }, response) => {
+    if (method === "PUT") {
+      puts.emit("put");
+      response.end('{"revision":7}');
+    } else response.end(method === "GET" ? restored : GRANTED);
+  });
+  const registration = await client.register("k", "address", { ttlMs: 1000 });
+  await once(puts, "put");
+  await registration.close();
+});
+
+test("a registered key returns after a change, and ends with the client", onNode, async (t) => {
   const [[client, name], [other]] = [connect(t), connect(t)];
   await client.register(name, "address", { ttlMs: 6000 });
   const { lease = "", modRevision } = (await other.kv.get(name)) ?? assert.fail();
@@ -67,6 +100,8 @@ test("a registered key returns after a deletion, and ends with the client", onNo
     assert.notEqual(await nextChange(events), "address");
     assert.equal(await nextChange(events), "address");
   }
+  await other.kv.put(name, "old", { lease: (await other.kv.get(name))?.lease ?? assert.fail() });
+  assert.deepEqual([await nextChange(events), await nextChange(events)], ["old", "address"]);
   await client.close();
   assert.notEqual(await nextChange(events), "address");
 });

@@ -2,6 +2,7 @@
 
 import contextlib
 import contextvars
+import json
 import queue
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -161,6 +162,36 @@ class RegistrationTest(LeasesTestCase):
         self.reader.kv.delete(self.name)
         self.jumped += 0.5 * TTL
         wait_until(lambda: self.value() == "a")
+
+    def test_value_that_was_rolled_back_on_its_lease_is_written_again(self):
+        self.registration.update("b")
+        send("POST", f"/v1/undo/{self.reader.kv.get(self.name).mod_revision}")
+        self.assertEqual("a", self.value())
+        self.jumped += 0.5 * TTL
+        wait_until(lambda: self.value() == "b")
+
+    def test_write_that_a_restore_has_undone_is_repeated(self):
+        backup = json.dumps(send("GET", f"/v1/kv/{self.name}")).encode()
+        self.registration.update("b")
+        version = self.reader.kv.get(self.name).version
+        self.proxy.intercept = lambda line: (200, backup) if line.startswith("GET /v1/kv") else None
+        self.jumped += 0.5 * TTL
+        wait_until(lambda: self.reader.kv.get(self.name).version > version)
+        self.assertEqual("b", self.value())
+
+    def test_check_leaves_its_own_write_and_that_of_another_client(self):
+        self.registration._check_key()
+        self.assertEqual(1, self.reader.kv.get(self.name).version)
+        self.reader.kv.put(self.name, "other")
+        self.registration._check_key()
+        self.client.close()
+        self.assertEqual("other", self.value())
+
+    def test_key_ends_with_its_client(self):
+        self.client.close()
+        wait_until(lambda: self.value() is None and not self.leases())
+        self.assertFalse(self.registration.is_registered)
+        self.registration.close()
 
     def test_failed_update_is_repeated_unless_the_value_is_too_large(self):
         self.proxy.forbid = "^PUT"

@@ -285,7 +285,8 @@ class Client:
 
         Args:
             initial: the first event is the present State.
-            from_revision: the watch begins with the changes of this revision.
+            from_revision: the watch begins with the changes of this revision. One beyond the
+                cluster's next revision causes a Reset.
             previous: each change also has the key as it was before.
             lazy: the first iteration connects, and waits out an outage. It needs `initial` or
                 `from_revision`.
@@ -301,7 +302,7 @@ class Client:
         return Subscription(self._api, listener)
 
     def close(self) -> None:
-        """Ends calls and watches, and gives open clean-ups up to 2 s.
+        """Ends calls, watches and registrations, and gives open clean-ups up to 2 s.
 
         Blocks, leaders and the tasks of shards are told to stop, and get up to 2 s for it. The
         client renews their grants until they have ended, also after this call, and then releases

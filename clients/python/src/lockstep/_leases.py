@@ -68,6 +68,7 @@ class Leases:
         self.api = api
         self._parts = PerProcess(lambda: _Parts(api))
         self._stops = PerProcess(set[Callable[[], None]])
+        self._on_close = PerProcess(set[Callable[[], None]])
 
     @property
     def reserve(self) -> Reserve:
@@ -80,6 +81,11 @@ class Leases:
     @property
     def room(self) -> WaitingRoom:
         return self._parts.get().room
+
+    @property
+    def on_close(self) -> set[Callable[[], None]]:
+        """Closing the client calls these. They may start clean-ups, and must not block."""
+        return self._on_close.get()
 
     def acquire(self, take: Take[T]) -> T:
         """Returns the result of `take`, or leaves nothing behind, whatever exception ends it.
@@ -180,6 +186,8 @@ class Leases:
 
     def close(self) -> None:
         parts, is_urgent = self._parts.get(), self._urgency()
+        for end_lease in self.on_close.copy():
+            end_lease()
         parts.room.close()
         parts.renewer.close()
         parts.idle.close()

@@ -8,6 +8,7 @@ from functools import partial
 from ._cleanup import Cleanup
 from ._encoding import Data, Duration, to_bytes, ttl_text
 from ._errors import GrantLostError, LockstepError, is_temporary
+from ._key_value import KeyValue
 from ._keys import Keys
 from ._lease import Lease, take_lease
 from ._leases import Leases, Take
@@ -18,7 +19,11 @@ _RETRY_PAUSE = 1.0
 
 
 class Registration:
-    """A key on a lease. If the lease is lost or the key is deleted, the client writes it again."""
+    """A key on a lease. Closing the client closes it.
+
+    The client writes the key again if the lease is lost, if the key is deleted, if a restore has
+    undone its last write, or if the key changes on that lease.
+    """
 
     def __init__(self, leases: Leases, key: Data, value: Data, ttl: Duration) -> None:
         self.key = key
@@ -30,6 +35,7 @@ class Registration:
         # The first lock orders the writes, so that the last one has the newest value.
         self._writing, self._repairing = threading.RLock(), threading.Lock()
         self._lease: Lease | None = None
+        self._revision = 0  # That of the last successful write.
         self._is_written = self._closed = False
 
     @property
@@ -56,7 +62,7 @@ class Registration:
 
     def close(self) -> None:
         """Deletes the key, unless another client has written it since. See `Lease.release`."""
-        self._closed = True
+        self._mark_closed()
         if self._lease:
             self._lease.release()
 
@@ -72,9 +78,13 @@ class Registration:
                 raise
 
     def _abandon(self) -> None:
-        self._closed = True
+        self._mark_closed()
         if self._lease:
             self._lease._abandon()
+
+    def _mark_closed(self) -> None:
+        self._closed = True
+        self._leases.on_close.discard(self._abandon)
 
     def _write(self) -> None:
         with self._writing:
@@ -82,7 +92,7 @@ class Registration:
             if self._lease and self._lease._timer.is_live():
                 # The lease may have ended since its last renewal.
                 with contextlib.suppress(GrantLostError):
-                    self._kv.put(self.key, self._value, lease=self._lease)
+                    self._revision = self._kv.put(self.key, self._value, lease=self._lease)
                     self._is_written = True
                     return
             self._leases.acquire(self._write_on_new_lease)
@@ -90,11 +100,14 @@ class Registration:
     def _write_on_new_lease(self, cleanups: list[Cleanup]) -> "Registration":
         old, self._is_written = self._lease, False
         lease = take_lease(self._leases, Lease, self._creation, cleanups)
-        self._kv.put(self.key, self._value, lease=lease)
+        self._revision = self._kv.put(self.key, self._value, lease=lease)
         self._lease = lease
         if old:
             old._abandon()
+        else:
+            self._leases.on_close.add(self._abandon)
         self._check_open()
+        self._leases.api.check_open()
         self._is_written = True
         # A repair can take long, so it must not occupy the thread for warnings.
         lease._timer.on_lost(partial(self._leases.call_back, self._repair))
@@ -106,11 +119,23 @@ class Registration:
             raise LockstepError("closed", "The registration is closed. Register the key again.")
 
     def _check_key(self) -> None:
-        """Leaves a key that another client has written, so that two do not fight over it."""
+        expected = self._revision
         with contextlib.suppress(LockstepError):  # The next renewal checks again.
-            if self.is_registered and self._kv.get(self.key) is None:
-                self._is_written = False
+            if self.is_registered and not self._may_stay(self._kv.get(self.key), expected):
+                with self._writing:
+                    if self._revision == expected:  # Otherwise an update has written it since.
+                        self._is_written = False
                 self._repair()
+
+    def _may_stay(self, found: KeyValue | None, expected: int) -> bool:
+        """Returns whether the key shows that write, or a later one that took it off the lease.
+
+        The latter stays, so that two clients do not fight over the key.
+        """
+        if found is None or self._lease is None:
+            return False
+        is_taken = found.mod_revision > expected and found.lease_id != self._lease.id
+        return found.mod_revision == expected or is_taken
 
     def _needs_repair(self) -> bool:
         if self._closed or self._leases.api.closed or os.getpid() != self._pid:

@@ -1,5 +1,6 @@
 """The stream of a watch, which resumes across connections and nodes."""
 
+import contextlib
 import os
 import random
 import threading
@@ -167,6 +168,9 @@ class Stream(ABC, Generic[E]):
         self._stream.stream(SILENCE_MAX)
         self._items, self._over_quota_since = [], None
         header = self._stream.header
+        if not self._cluster and self._starts_in_the_future(header("Lockstep-Revision")):
+            self._disconnect()
+            return self._start_again("cluster-mismatch")
         if self._from is None or not self._cluster.get("cluster"):
             self._cluster = {
                 "cluster": header("Lockstep-Cluster"),
@@ -179,6 +183,27 @@ class Stream(ABC, Generic[E]):
                 raise bad_response("The response is not a watch")
             self._from = int(revision) + 1
         return []
+
+    def _starts_in_the_future(self, revision_of_node: str | None) -> bool:
+        """Returns whether the program's revision is from another cluster.
+
+        A node would wait for it in silence. The node may only be behind, so a linearizable read
+        decides, which needs no permission.
+        """
+        if not self._is_beyond(revision_of_node):
+            return False
+        try:
+            read = Request("GET", "/v1/auth", cancelled=self._is_closed)
+            with contextlib.closing(self._api.open(read)) as response:
+                return self._is_beyond(response.header("Lockstep-Revision"))
+        except BaseException:
+            self._disconnect()
+            raise
+
+    def _is_beyond(self, revision: str | None) -> bool:
+        if self._from is None or revision is None or not revision.isdecimal():
+            return False
+        return self._from > int(revision) + 1
 
     def _handle(self, frame: Json) -> list[E]:
         """Ignores the frames that it does not know, which a newer node may send."""

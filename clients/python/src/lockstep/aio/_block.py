@@ -7,8 +7,8 @@ from functools import partial
 from typing import Any
 
 from .._timer import GrantState, LeaseTimer
+from ._callbacks import at_once
 from ._canceller import Canceller
-from ._threads import on_loop
 
 if sys.version_info >= (3, 11):
 
@@ -37,8 +37,8 @@ class Block:
         self._timer = timer
         self._earlier_cancellations = _count_cancellations(task, 0)
         self._is_running = True
-        timer.on_doubt(on_loop(self._cancel))
-        timer.on_lost(on_loop(self._insist))
+        timer.on_doubt(at_once(self._cancel))
+        timer.on_lost(at_once(self._insist))
 
     @property
     def was_cancelled(self) -> bool:

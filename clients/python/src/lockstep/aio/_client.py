@@ -13,6 +13,7 @@ from .._settings import Settings, read_settings
 from .._shard_group import group_pages
 from .._shard_status import GroupSummary
 from .._watch import Event
+from ._callbacks import CallbackQueue
 from ._election import Election
 from ._held import Claim, Grant, Lease, Wait, acquire
 from ._keys import Ids, Keys
@@ -20,7 +21,7 @@ from ._mutex import Mutex
 from ._opening import Opening
 from ._registration import Registration
 from ._shard_group import ShardGroup
-from ._threads import Threads, on_loop, on_thread
+from ._threads import Threads, on_thread
 from ._watch import PrefixCache, Watch, open_watch
 
 
@@ -264,8 +265,8 @@ class Client:
         return Opening(run())
 
     def on_connection_change(self, listener: Callable[[ConnectionState], object]) -> Subscription:
-        """Reports the present state and each change, on the present loop."""
-        return self._blocking.on_connection_change(on_loop(listener))
+        """Reports the present state and each change, in order on the present loop."""
+        return self._blocking.on_connection_change(CallbackQueue().in_order(listener))
 
     async def close(self) -> None:
         """Ends calls and watches. It cancels blocks once, which keep their grants to their end."""

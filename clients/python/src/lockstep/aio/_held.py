@@ -15,8 +15,9 @@ from .._scope import calling_place
 from .._timer import Callback, GrantState
 from .._waiting_room import Waiter
 from ._block import Block
+from ._callbacks import CallbackQueue, at_once
 from ._opening import Opening
-from ._threads import Threads, on_loop, on_thread
+from ._threads import Threads, on_thread
 from ._waiting import await_turn
 
 B = TypeVar("B", bound=_lease.Held)
@@ -28,12 +29,14 @@ class Held(Generic[B]):
 
     In doubt, the client cancels its `async with` block, which then raises GrantLostError.
     After a loss and a quarter of the TTL, it cancels the block again until it has ended.
-    Callbacks run on the loop that registered them, and may be coroutine functions.
+    Callbacks run on the loop that registered them, and may be coroutine functions. Those for
+    renewals run one at a time. Those for doubt and loss wait for no other callback.
     """
 
     def __init__(self, threads: Threads, blocking: B) -> None:
         self._threads = threads
         self._blocking = blocking
+        self._renewals = CallbackQueue()
         # A cancelled task goes on before the thread of its release has changed the state.
         self._is_ending = False
 
@@ -54,13 +57,13 @@ class Held(Generic[B]):
 
     def on_doubt(self, callback: Callback) -> None:
         """Calls back whenever doubt begins, and at a loss without earlier doubt."""
-        self._blocking._timer.on_doubt(on_loop(callback))
+        self._blocking._timer.on_doubt(at_once(callback))
 
     def on_lost(self, callback: Callback) -> None:
-        self._blocking._timer.on_lost(on_loop(callback))
+        self._blocking._timer.on_lost(at_once(callback))
 
     def on_renewed(self, callback: Callback) -> None:
-        self._blocking._timer.on_renewed(on_loop(callback))
+        self._blocking._timer.on_renewed(self._renewals.in_order(callback))
 
     async def release(self) -> None:
         """Ends it, also if the task is cancelled meanwhile. A lost grant raises GrantLostError."""

@@ -7,7 +7,7 @@ from ._threads import Threads, on_thread
 
 
 class Registration:
-    """A key on a lease. If the lease is lost or the key is deleted, the client writes it again."""
+    """A key on a lease, which the client repairs. See `lockstep.Registration`."""
 
     def __init__(self, threads: Threads, blocking: _registration.Registration) -> None:
         self.key = blocking.key

@@ -4,7 +4,6 @@ import asyncio
 import atexit
 import contextlib
 import functools
-import inspect
 import threading
 import time
 import weakref
@@ -160,26 +159,6 @@ def on_thread(
     return call
 
 
-def on_loop(callback: Callable[P, object]) -> Callable[P, None]:
-    """Returns a function for any thread, which runs the callback on the present loop.
-
-    If the callback returns an awaitable, a new task awaits it.
-    """
-    loop = asyncio.get_running_loop()
-
-    def run(call: Callable[[], object]) -> None:
-        if inspect.isawaitable(result := call()):
-            task = asyncio.ensure_future(result)
-            _callbacks.add(task)
-            task.add_done_callback(_callbacks.discard)
-
-    def schedule(*arguments: P.args, **options: P.kwargs) -> None:
-        with contextlib.suppress(RuntimeError):  # The loop is closed.
-            loop.call_soon_threadsafe(run, functools.partial(callback, *arguments, **options))
-
-    return schedule
-
-
 def _finish_at_exit() -> None:
     """Runs before the cleaner's function for the exit, which waits for the clean-ups."""
     end = time.monotonic() + _FINISH_MAX
@@ -187,7 +166,5 @@ def _finish_at_exit() -> None:
         threads.await_abandoned(end)
 
 
-# A loop keeps only weak references to its tasks.
-_callbacks: set[asyncio.Future[Any]] = set()
 _all = PerProcess(weakref.WeakSet[Threads])
 atexit.register(_finish_at_exit)

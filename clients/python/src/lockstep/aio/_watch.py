@@ -8,8 +8,9 @@ from .. import _prefix_cache
 from .._encoding import Data, Duration
 from .._key_value import KeyValue
 from .._stream import Stream
+from ._callbacks import CallbackQueue
 from ._opening import Opening
-from ._threads import Job, Threads, on_loop
+from ._threads import Job, Threads
 
 E = TypeVar("E")
 
@@ -75,6 +76,7 @@ class PrefixCache:
     def __init__(self, threads: Threads, blocking: _prefix_cache.PrefixCache) -> None:
         self._threads = threads
         self._blocking = blocking
+        self._callbacks = CallbackQueue()
 
     @property
     def revision(self) -> int:
@@ -96,12 +98,15 @@ class PrefixCache:
         return await self._threads.call(function, waits=True)
 
     def add_listener(self, listener: _prefix_cache.Listener) -> None:
-        """Passes the present State, and then each event, on the present loop."""
-        self._blocking.add_listener(on_loop(listener))
+        """Passes the present State, and then each event, on the present loop.
+
+        The listeners of a cache run one at a time and in order, also coroutine functions.
+        """
+        self._blocking.add_listener(self._callbacks.in_order(listener))
 
     def on_end(self, listener: _prefix_cache.EndListener) -> None:
         """Passes the error that reads raise once the updates have ended, on the present loop."""
-        self._blocking.on_end(on_loop(listener))
+        self._blocking.on_end(self._callbacks.in_order(listener))
 
     def close(self) -> None:
         self._blocking.close()

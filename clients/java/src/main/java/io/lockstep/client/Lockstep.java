@@ -148,6 +148,8 @@ public interface Lockstep extends AutoCloseable {
    * expire after their ttl. If a release or a failed acquire is not finished yet, this method waits
    * up to 2 s for it.
    *
+   * <p>It deletes the keys of open registrations within those 2 s.
+   *
    * <p>Before that, each {@link ShardGroup#run} stops its tasks and leaves its group. This method
    * waits for them for up to the client's timeout. A worker whose tasks take longer keeps its
    * shards, and renews its lease, until they have ended.

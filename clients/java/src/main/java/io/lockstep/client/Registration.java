@@ -2,8 +2,10 @@ package io.lockstep.client;
 
 /**
  * A key that exists as long as this client runs, such as the address of a server. The key is on a
- * lease that the client renews. If the lease is lost or the key is deleted, the client writes the
- * key again. Others find such keys with {@link Lockstep#cache}.
+ * lease that the client renews. The client writes the key again if the lease is lost, if the key is
+ * deleted, if a restore has undone its last write, or if the key changes on that lease. It leaves a
+ * key that another client has taken off the lease. Closing the client closes its registrations.
+ * Others find such keys with {@link Lockstep#cache}.
  */
 public interface Registration extends AutoCloseable {
   /** Returns the key. */

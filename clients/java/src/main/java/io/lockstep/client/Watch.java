@@ -37,7 +37,10 @@ public interface Watch extends AutoCloseable {
     /** Starts with a {@link WatchEvent.State}. This replaces {@link #from}. */
     Builder initial();
 
-    /** Starts with the changes of this revision, at least 1. This replaces {@link #initial}. */
+    /**
+     * Starts with the changes of this revision, at least 1. This replaces {@link #initial}. A
+     * revision beyond the cluster's next one causes a {@link WatchEvent.Reset}.
+     */
     Builder from(long revision);
 
     /**

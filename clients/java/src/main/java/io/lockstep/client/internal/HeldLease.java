@@ -36,6 +36,13 @@ final class HeldLease extends Held implements Lease {
     }
   }
 
+  /** Returns at once. The closing of the client waits briefly for the deletion. */
+  void closeInBackground() {
+    if (timer.release() != State.RELEASED) {
+      leases.api.cleanups.releaseInBackground(LeaseClient.subject(id), LeaseClient.deletion(id));
+    }
+  }
+
   @Override
   public String toString() {
     return "Lease[" + id + ", " + state() + "]";

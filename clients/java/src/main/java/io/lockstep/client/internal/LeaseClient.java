@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ public final class LeaseClient implements Leases {
   final Api api;
   final IdleLeases idle;
   final RunningWork work = new RunningWork();
+  final Set<RegisteredKey> registrations = ConcurrentHashMap.newKeySet();
   private final Renewer renewer;
 
   LeaseClient(Api api) {
@@ -31,6 +33,10 @@ public final class LeaseClient implements Leases {
 
   @Override
   public Lease grant(Duration ttl, Map<String, String> labels) {
+    return create(ttl, labels);
+  }
+
+  HeldLease create(Duration ttl, Map<String, String> labels) {
     reserve();
     Json body = Json.object().put("ttl", ttl).put("labels", labels.isEmpty() ? null : labels);
     Response response = api.call(creation(body));
@@ -47,7 +53,7 @@ public final class LeaseClient implements Leases {
     return hold(response.json().text("lease"), Expiry.of(response));
   }
 
-  private Lease hold(String id, Expiry expiry) {
+  private HeldLease hold(String id, Expiry expiry) {
     return new HeldLease(this, id, startRenewing(id, null, expiry));
   }
 
@@ -101,10 +107,11 @@ public final class LeaseClient implements Leases {
   }
 
   /**
-   * Marks the leases and grants as lost. Only those of workers and of running work are renewed from
-   * now on.
+   * Ends the registrations, and marks the other leases and the grants as lost. Only those of
+   * workers and of running work are renewed from now on.
    */
   void close() {
+    registrations.forEach(RegisteredKey::closeInBackground);
     renewer.close();
     idle.deleteAll();
   }

@@ -3,6 +3,7 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Grant.State;
 import io.lockstep.client.GrantLostException;
+import io.lockstep.client.KeyValue;
 import io.lockstep.client.KeyValues;
 import io.lockstep.client.Lease;
 import io.lockstep.client.LockstepException;
@@ -10,6 +11,8 @@ import io.lockstep.client.Outcome;
 import io.lockstep.client.PutOption;
 import io.lockstep.client.Registration;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +32,11 @@ final class RegisteredKey implements Registration {
   private final ReentrantLock writing = new ReentrantLock();
 
   private Bytes value;
-  private volatile @Nullable Lease lease;
+  private volatile @Nullable HeldLease lease;
+
+  /** The revision of the last successful write. */
+  private volatile long revision;
+
   private volatile boolean written;
   private volatile boolean closed;
 
@@ -45,10 +52,11 @@ final class RegisteredKey implements Registration {
   static Registration create(
       LeaseClient leases, KeyValues kv, String key, String value, Duration ttl) {
     RegisteredKey registration = new RegisteredKey(leases, kv, key, value, ttl);
+    leases.registrations.add(registration);
     try {
       registration.write();
     } catch (RuntimeException e) {
-      registration.closed = true;
+      registration.markClosed();
       discard(registration.lease);
       throw e;
     }
@@ -93,11 +101,24 @@ final class RegisteredKey implements Registration {
 
   @Override
   public void close() {
-    closed = true;
+    markClosed();
     Lease present = lease;
     if (present != null) {
       present.close();
     }
+  }
+
+  void closeInBackground() {
+    markClosed();
+    HeldLease present = lease;
+    if (present != null) {
+      present.closeInBackground();
+    }
+  }
+
+  private void markClosed() {
+    closed = true;
+    leases.registrations.remove(this);
   }
 
   private void write() {
@@ -119,13 +140,13 @@ final class RegisteredKey implements Registration {
   }
 
   private void put(Lease on) {
-    kv.put(Bytes.of(key), value, PutOption.lease(on.id()));
+    revision = kv.put(Bytes.of(key), value, PutOption.lease(on.id()));
   }
 
   private Lease newLease() {
     requireOpen();
     Lease old = lease;
-    Lease created = leases.grant(ttl);
+    HeldLease created = leases.create(ttl, Map.of());
     lease = created;
     discard(old);
     if (closed) {
@@ -137,16 +158,43 @@ final class RegisteredKey implements Registration {
     return created;
   }
 
-  /** Leaves a key that another client has written, so that two clients do not fight over it. */
-  private void checkKey() {
+  /** Runs after each renewal. */
+  void checkKey() {
+    long expected = revision;
     try {
-      if (isRegistered() && kv.get(key).isEmpty()) {
-        written = false;
+      if (isRegistered() && !mayStay(kv.get(key), expected)) {
+        discardWrite(expected);
       }
     } catch (LockstepException e) {
       return; // The next renewal checks again.
     }
     repair();
+  }
+
+  /**
+   * Whether the key shows the write at that revision, or a later one that has taken it off the
+   * lease. The latter stays, so that two clients do not fight over the key.
+   */
+  private boolean mayStay(Optional<KeyValue> found, long expected) {
+    Lease present = lease;
+    if (found.isEmpty() || present == null) {
+      return false;
+    }
+    long actual = found.get().modRevision();
+    boolean isOnLease = found.get().lease().equals(Optional.of(present.id()));
+    return actual == expected || (actual > expected && !isOnLease);
+  }
+
+  /** Does nothing if an update has written the key since that revision. */
+  private void discardWrite(long expected) {
+    writing.lock();
+    try {
+      if (revision == expected) {
+        written = false;
+      }
+    } finally {
+      writing.unlock();
+    }
   }
 
   private void repair() {

@@ -151,6 +151,11 @@ final class ResumingWatch implements ApiWatch {
       return;
     }
     stream = opened;
+    if (position >= 0 && cluster == null && startsInTheFuture(opened)) {
+      disconnect(opened);
+      reset("cluster-mismatch");
+      return;
+    }
     stateItems = Json.array();
     if (position < 0 || cluster == null) {
       cluster = opened.header("Lockstep-Cluster").orElse(null);
@@ -158,6 +163,23 @@ final class ResumingWatch implements ApiWatch {
     }
     if (position == NOW) {
       position = Long.parseLong(opened.header("Lockstep-Revision").orElseThrow(this::notLockstep));
+    }
+  }
+
+  /**
+   * Whether the program's revision is from another cluster. A node would wait for it in silence.
+   * The node may only be behind, so a linearizable read decides, which needs no permission.
+   */
+  private boolean startsInTheFuture(ResponseStream opened) throws InterruptedException {
+    try {
+      return opened
+              .header("Lockstep-Revision")
+              .filter(r -> Long.parseLong(r) < position)
+              .isPresent()
+          && api.callInterruptibly(Request.get("/v1/auth")).revision() < position;
+    } catch (InterruptedException | RuntimeException e) {
+      disconnect(opened);
+      throw e;
     }
   }
 

@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Registration;
@@ -13,6 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class RegisteredKeyTest {
@@ -30,6 +33,45 @@ class RegisteredKeyTest {
     Reply refusal = Reply.foreign(413, "too large");
 
     assertEquals(List.of("old", "new", "new"), valuesSentIfTheUpdateGets(refusal));
+  }
+
+  /** The client's own write has the revision 7 and the lease l. */
+  @ParameterizedTest
+  @CsvSource({"7,l,1", "5,l,2", "5,earlier,2", "9,l,2", "9,other,1"})
+  void keyIsWrittenAgainIfItIsOlderOrHasChangedOnItsLease(long revision, String lease, int puts) {
+    String found =
+        "{'key':'k','value':'','version':1,'create_revision':1,'mod_revision':%s,'lease':'%s'}"
+            .formatted(revision, lease);
+    try (ScriptedNode node = new ScriptedNode();
+        Client client = new Client(node.settings().build(Map.of()))) {
+      node.script =
+          request ->
+              switch (request.line().split(" ", 2)[0]) {
+                case "GET" -> Reply.ok(found);
+                case "PUT" -> Reply.ok("{'revision':7,'mod_revision':7}");
+                default -> Reply.granted("l");
+              };
+      RegisteredKey registration = (RegisteredKey) client.register("k", "v", Duration.ofMinutes(2));
+
+      registration.checkKey();
+
+      assertEquals(puts, node.lines().stream().filter(line -> line.startsWith("PUT")).count());
+      assertTrue(registration.isRegistered());
+    }
+  }
+
+  @Test
+  void closingOfTheClientDeletesTheLeaseOfARegistration() {
+    try (ScriptedNode node = new ScriptedNode()) {
+      node.script =
+          request ->
+              request.line().startsWith("PUT") ? Reply.ok("{'revision':7}") : Reply.granted("l");
+      try (Client client = new Client(node.settings().build(Map.of()))) {
+        assertTrue(client.register("k", "v", Duration.ofMinutes(2)).isRegistered());
+      }
+
+      node.awaitRequest("DELETE /v1/leases/l");
+    }
   }
 
   /** The refusal uses up the timeout of the update. */

@@ -137,6 +137,32 @@ class WatchResumptionTest {
   }
 
   @Test
+  void revisionBeyondTheNextOneCausesAResetAfterALinearizableRead() throws Exception {
+    stream("");
+    replies.add(Reply.ok("{}"));
+    stream(synced(5));
+    Watch watch = client.watch("k").from(7).open();
+
+    assertEquals(new WatchEvent.Reset("cluster-mismatch"), watch.take());
+    assertEquals(new WatchEvent.State(5, List.of()), watch.take());
+    assertEquals(
+        List.of(WATCH + "&from=7", "GET /v1/auth", WATCH + "&initial=true"),
+        node.lines().subList(0, 3));
+  }
+
+  @Test
+  void nodeThatIsBehindTheRevisionCausesNoReset() throws Exception {
+    node.script =
+        request -> {
+          boolean isRead = request.line().equals("GET /v1/auth");
+          node.headers = Map.of("Lockstep-Revision", isRead ? "6" : "5");
+          return Reply.ok(isRead ? "{}" : change(7));
+        };
+
+    assertEquals(changes(7), client.watch("k").from(7).open().take());
+  }
+
+  @Test
   void statusOfAProxyCausesNoReset() throws Exception {
     stream("");
     stream(change(6));
