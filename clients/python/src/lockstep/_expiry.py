@@ -1,5 +1,6 @@
 """The times of a lease."""
 
+import math
 from dataclasses import dataclass
 
 from ._request import Response
@@ -12,6 +13,8 @@ class Expiry:
     ttl: float
     renew_at: float
     deadline: float
+    # The latest time that the lease's worker id may use, in milliseconds since 1970.
+    max_timestamp_ms: float = math.inf
 
     @staticmethod
     def of(response: Response) -> "Expiry":
@@ -22,6 +25,7 @@ class Expiry:
             body["ttl_ms"] / 1000,
             start + body["renew_after_ms"] / 1000,
             start + body["expires_in_ms"] / 1000,
+            body.get("max_timestamp_ms", math.inf),
         )
 
     def is_in_doubt(self, now: float) -> bool:

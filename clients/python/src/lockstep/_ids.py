@@ -1,9 +1,11 @@
 """Sequences and pools of worker ids."""
 
+import time
 from functools import partial
 
 from ._cleanup import Cleanup
 from ._encoding import Duration, escape, ttl_text
+from ._errors import GrantLostError
 from ._lease import Lease, take_lease
 from ._leases import Leases
 from ._request import Request, Response
@@ -21,6 +23,28 @@ class WorkerId(Lease):
         self.number: int = granted.body["id"]
         self.min_timestamp_ms: int = granted.body["min_timestamp_ms"]
         super().__init__(leases, cleanup, granted)
+
+    def check(self, timestamp_ms: int | None = None) -> None:
+        """Raises GrantLostError unless it is HELD, and the time is within the cluster's limit.
+
+        Pass the time that goes into the id. It must also be above `min_timestamp_ms`. Without
+        it, the system's clock is compared with the limit. It sends no request.
+        """
+        super().check()
+        if timestamp_ms is None:
+            timestamp_ms = time.time_ns() // 1_000_000
+        elif timestamp_ms <= self.min_timestamp_ms:
+            raise GrantLostError(
+                "grant-in-doubt",
+                f"An earlier holder of this worker id may have used the time {timestamp_ms}."
+                f" Wait until your clock is above {self.min_timestamp_ms}.",
+            )
+        if (excess := timestamp_ms - self._timer.expiry.max_timestamp_ms) > 0:
+            raise GrantLostError(
+                "grant-in-doubt",
+                f"The time {timestamp_ms} is {excess} ms above the limit of this worker id."
+                " Correct the clock, which is ahead of the cluster's.",
+            )
 
 
 class Ids:
@@ -41,7 +65,7 @@ class Ids:
         return range(int(body["first"]), int(body["last"]) + 1)
 
     def worker_id(self, pool: str, *, bits: int, ttl: Duration = 15) -> WorkerId:
-        """Leases the smallest free number below 2**bits."""
+        """Leases a free number below 2**bits."""
         body = {"bits": bits, "ttl": ttl_text(ttl)}
         request = Request("POST", f"/v1/worker-ids/{escape(pool)}:lease", body=body)
         return self._leases.acquire(partial(take_lease, self._leases, WorkerId, request))

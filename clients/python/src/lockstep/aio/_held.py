@@ -222,3 +222,9 @@ class WorkerId(Lease):
         super().__init__(threads, blocking)
         self.number = blocking.number
         self.min_timestamp_ms = blocking.min_timestamp_ms
+        self._check = blocking.check
+
+    def check(self, timestamp_ms: int | None = None) -> None:
+        """Raises GrantLostError as `lockstep.WorkerId.check` does. It sends no request."""
+        self._check_not_ending()
+        self._check(timestamp_ms)

@@ -275,15 +275,15 @@ class ExtraClientCheckersTest {
   @Test
   void earlyReuseOfAWorkerIdIsReported() {
     WorkerWitness workers = new WorkerWitness(check);
-    workers.leased(NAME, new Result.WorkerLeased(lease(1), 0, 0, 1_000, 1_000), 10);
+    workers.leased(NAME, new Result.WorkerLeased(lease(1), 0, 0, 0, 1_000, 1_000), 10);
     workers.ended(lease(1), false, 20);
-    workers.leased(NAME, new Result.WorkerLeased(lease(2), 0, 0, 1_000, 1_000), 20);
+    workers.leased(NAME, new Result.WorkerLeased(lease(2), 0, 0, 0, 1_000, 1_000), 20);
     assertEquals(List.of(), violations);
-    workers.leased(NAME, new Result.WorkerLeased(lease(3), 0, 0, 1_000, 1_000), 30);
+    workers.leased(NAME, new Result.WorkerLeased(lease(3), 0, 0, 0, 1_000, 1_000), 30);
     assertEquals(List.of("a worker id has one owner at a time"), violations);
     violations.clear();
     workers.ended(lease(3), true, 1_100);
-    workers.leased(NAME, new Result.WorkerLeased(lease(4), 0, 0, 1_000, 1_000), 2_100);
+    workers.leased(NAME, new Result.WorkerLeased(lease(4), 0, 0, 0, 1_000, 1_000), 2_100);
     assertEquals(List.of("a lost worker id is not reused at once"), violations);
   }
 }

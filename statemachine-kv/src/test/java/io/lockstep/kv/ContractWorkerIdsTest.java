@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LeaseRevoke;
 import io.lockstep.kv.command.Command.LeaseWorkerId;
+import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Failure.LeaseEnded;
 import io.lockstep.kv.command.Failure.NameInUse;
@@ -15,13 +16,16 @@ import io.lockstep.kv.command.Failure.NameNotFound;
 import io.lockstep.kv.command.Failure.PoolExhausted;
 import io.lockstep.kv.command.Failure.SizeDiffers;
 import io.lockstep.kv.command.Failure.TtlOutOfRange;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.RenewalResult.Alive;
 import io.lockstep.kv.command.Result.Done;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import org.junit.jupiter.api.Test;
 
 /**
  * Contract (Sequences and worker ids): a worker id belongs to one lease. After that lease expires,
- * it stays unused for the lease's TTL. The next holder gets a lower bound for its timestamps.
+ * it stays unused for the lease's TTL. The next holder gets a lower bound for its timestamps, which
+ * from level 10 on is above the limits of all earlier holders.
  */
 class ContractWorkerIdsTest {
   private static final long TTL = 5_000;
@@ -129,6 +133,85 @@ class ContractWorkerIdsTest {
     cluster.leaderWallMillis += 300;
     cluster.after(300).apply(new LeaseRevoke(first.lease()));
     assertEquals(1_001_300, leaseWorkerId(1_001_300).minTimestampMillis());
+  }
+
+  @Test
+  void successorBeginsAboveTheLimitOfTheLastRenewal() {
+    raiseLevelAt(1_000_000);
+    WorkerLeased first = leaseWorkerId(1_000_000);
+    assertEquals(1_000_000 + TTL, first.maxTimestampMillis());
+    leaseWorkerId(1_000_000);
+    cluster.leaderWallMillis = 1_002_000;
+    assertEquals(1_002_000 + TTL, limitAfterRenewal(first));
+    cluster.leaderWallMillis = 500_000;
+    cluster.after(300);
+    assertEquals(1_002_300 + TTL, limitAfterRenewal(first), "the leader's clock stepped back");
+    cluster.apply(new LeaseRevoke(first.lease()));
+    WorkerLeased next = leaseWorkerId(500_000);
+    assertEquals(first.number(), next.number());
+    assertEquals(1_002_300 + TTL, next.minTimestampMillis());
+  }
+
+  /** A holder that knows no limit uses the times of its own clock until it returns the number. */
+  @Test
+  void returnCoversAClockThatIsOneTtlAhead() {
+    raiseLevelAt(1_000_000);
+    WorkerLeased first = leaseWorkerId(1_000_000);
+    leaseWorkerId(1_000_000);
+    cluster.leaderWallMillis = 1_004_000;
+    cluster.after(4_000).apply(new LeaseRevoke(first.lease()));
+    assertEquals(1_004_000 + TTL, leaseWorkerId(1_004_000).minTimestampMillis());
+  }
+
+  @Test
+  void numberWhoseLimitPassesFirstIsLeased() {
+    raiseLevelAt(1_000_000);
+    cluster.apply(new LeaseRevoke(leaseWorkerId(1_000_000).lease()));
+    WorkerLeased second = cluster.after(10).apply(WorkerLeased.class, request(1, 1_000_010));
+    assertEquals(1, second.number());
+    assertEquals(1_000_010, second.minTimestampMillis(), "its holder need not wait");
+    cluster.apply(new LeaseRevoke(second.lease()));
+    WorkerLeased third = cluster.after(10).apply(WorkerLeased.class, request(1, 1_000_020));
+    assertEquals(0, third.number());
+    cluster.apply(new LeaseRevoke(third.lease()));
+    assertEquals(1, leaseWorkerId(1_000_020).number());
+  }
+
+  @Test
+  void returnedNumberIsPreferredAgainAfterItsLimit() {
+    raiseLevelAt(1_000_000);
+    cluster.apply(new LeaseRevoke(leaseWorkerId(1_000_000).lease()));
+    cluster.after(TTL);
+    assertEquals(0, leaseWorkerId(1_000_000 + TTL).number());
+  }
+
+  @Test
+  void fastReuseDoesNotPushTheTimesAhead() {
+    raiseLevelAt(1_000_000);
+    for (int i = 0; i < 100; i++) {
+      WorkerLeased worker = leaseWorkerId(1_000_000);
+      assertEquals(1_000_000 + TTL, worker.maxTimestampMillis());
+      cluster.apply(new LeaseRevoke(worker.lease()));
+    }
+  }
+
+  @Test
+  void leaseFromALowerLevelGetsItsLimitWithTheNextRenewal() {
+    cluster.apply(new RaiseLevel(Level.NINTH));
+    WorkerLeased first = leaseWorkerId(1_000_000);
+    assertEquals(0, first.maxTimestampMillis());
+    assertEquals(0, limitAfterRenewal(first));
+    raiseLevelAt(1_001_000);
+    assertEquals(1_001_000 + TTL, limitAfterRenewal(first));
+  }
+
+  private void raiseLevelAt(long wallMillis) {
+    cluster.apply(new RaiseLevel(Level.TENTH));
+    cluster.leaderWallMillis = wallMillis;
+  }
+
+  private long limitAfterRenewal(WorkerLeased worker) {
+    return assertInstanceOf(Alive.class, cluster.renewLease(worker.lease())).maxTimestampMillis();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import java.time.Duration;
+import java.time.Instant;
 
 /** Unique ids from sequences, and worker ids for generators that work without the cluster. */
 public interface Ids {
@@ -24,8 +25,23 @@ public interface Ids {
   Range next(String sequence, int count);
 
   /**
-   * Leases the smallest free number below 2<sup>bits</sup>. The client renews its lease until you
-   * close it.
+   * Returns a generator with {@link SnowflakeLayout#twitter Twitter's layout} and a TTL of 15 s.
+   */
+  default SnowflakeGenerator snowflake(String pool, Instant epoch) {
+    return snowflake(pool, SnowflakeLayout.twitter(epoch), Duration.ofSeconds(15));
+  }
+
+  /**
+   * Leases a worker number, and returns a generator that makes ids with it. Ids are unique among
+   * the generators of a pool, which must all have the same layout.
+   *
+   * @param ttl of the lease, at most 30 s, so that a restore knows how far the limits reach
+   * @throws LockstepException with the code {@code pool-exhausted} if no number is free
+   */
+  SnowflakeGenerator snowflake(String pool, SnowflakeLayout layout, Duration ttl);
+
+  /**
+   * Leases a free number below 2<sup>bits</sup>. The client renews its lease until you close it.
    *
    * @param bits 1 to 16, the same for all users of the pool
    * @throws LockstepException with the code {@code pool-exhausted} if no number is free

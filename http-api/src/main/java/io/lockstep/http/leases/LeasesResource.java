@@ -93,6 +93,7 @@ public final class LeasesResource {
       case RenewalResult.Alive alive -> {
         JsonWriter json = exchange.json().begin().field("id", alive.lease().toString());
         LeaseFields.write(exchange, json, alive.ttlMillis(), alive.expiresInMillis());
+        LeaseFields.writeMaxTimestamp(json, alive.maxTimestampMillis());
         GrantReportFields.write(json, alive.grants(), exchange.access().reader(coordinator.view()));
         exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());
       }
@@ -139,6 +140,7 @@ public final class LeasesResource {
       switch (results.get(i)) {
         case RenewalResult.Alive alive -> {
           LeaseFields.write(exchange, json, alive.ttlMillis(), alive.expiresInMillis());
+          LeaseFields.writeMaxTimestamp(json, alive.maxTimestampMillis());
           GrantReportFields.write(json, alive.grants(), reader);
         }
         case RenewalResult.Held held -> throw Mutations.unexpected(held.grant());

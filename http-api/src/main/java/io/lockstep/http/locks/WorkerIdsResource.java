@@ -18,8 +18,8 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 
 /**
- * {@code /v1/worker-ids/{pool}}: a POST with {@code :lease} leases the smallest free number of the
- * pool, and a DELETE removes the pool.
+ * {@code /v1/worker-ids/{pool}}: a POST with {@code :lease} leases a free number of the pool, and a
+ * DELETE removes the pool.
  */
 public final class WorkerIdsResource {
   private final Coordinator coordinator;
@@ -65,8 +65,7 @@ public final class WorkerIdsResource {
 
   private void leased(Exchange exchange, AppliedResult applied, Result.Success result) {
     Result.WorkerLeased leased = Mutations.expect(Result.WorkerLeased.class, result);
-    // The previous holder stopped using this worker id before it was leased again, so all of its
-    // timestamps are earlier than the current time.
+    // Below level 10, a holder has no limit, and may have used this node's time.
     long minTimestamp = Math.max(leased.minTimestampMillis(), coordinator.wallMillis());
     JsonWriter json =
         exchange
@@ -75,6 +74,7 @@ public final class WorkerIdsResource {
             .field("id", leased.number())
             .field("min_timestamp_ms", minTimestamp)
             .field("lease", leased.lease().toString());
+    LeaseFields.writeMaxTimestamp(json, leased.maxTimestampMillis());
     LeaseFields.write(exchange, json, leased.ttlMillis(), leased.expiresInMillis());
     exchange.answer(200, applied.revision(), json.end());
   }

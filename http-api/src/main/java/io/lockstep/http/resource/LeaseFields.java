@@ -40,6 +40,13 @@ public final class LeaseFields {
         .field("renew_after_ms", renewAfter(expiresInMillis, exchange.commitMillis(), spread));
   }
 
+  /** Writes {@code max_timestamp_ms}, unless it is 0: the lease has no worker id with a limit. */
+  public static void writeMaxTimestamp(JsonWriter json, long maxTimestampMillis) {
+    if (maxTimestampMillis > 0) {
+      json.field("max_timestamp_ms", maxTimestampMillis);
+    }
+  }
+
   /**
    * When to renew a lease, in milliseconds from now: after about a third of the remaining time. A
    * random part keeps holders from renewing all at once. If the leader is loaded, renewals come

@@ -160,7 +160,7 @@ class IdsTest {
 
   @Test
   void workerIdIsRenewedAndReleasedWithItsLease() throws Exception {
-    String body = "{\"bits\":10,\"ttl\":\"30s\"}";
+    String body = "{\"bits\":1,\"ttl\":\"30s\"}";
     long before = System.currentTimeMillis();
     JsonNode first = LONE.http().post("/v1/worker-ids/snowflake:lease", body).json();
     assertEquals(0, first.get("id").asInt());
@@ -169,11 +169,16 @@ class IdsTest {
     JsonNode second = LONE.http().post("/v1/worker-ids/snowflake:lease", body).json();
     assertEquals(1, second.get("id").asInt());
     String lease = first.get("lease").asText();
-    assertEquals(200, LONE.http().post("/v1/leases/" + lease + ":renew", "").status());
+    long limit = first.get("max_timestamp_ms").asLong();
+    assertTrue(limit >= before + 30_000, first.toString());
+    JsonNode renewed = LONE.http().post("/v1/leases/" + lease + ":renew", "").json();
+    assertTrue(renewed.get("max_timestamp_ms").asLong() >= limit, renewed.toString());
+    JsonNode bulk = LONE.http().post("/v1/leases:renew", "{\"ids\":[\"" + lease + "\"]}").json();
+    assertTrue(bulk.at("/results/0/max_timestamp_ms").asLong() >= limit, bulk.toString());
     assertEquals(200, LONE.http().delete("/v1/leases/" + lease).status());
     JsonNode again = LONE.http().post("/v1/worker-ids/snowflake:lease", body).json();
     assertEquals(0, again.get("id").asInt());
-    assertTrue(again.get("min_timestamp_ms").asLong() >= first.get("min_timestamp_ms").asLong());
+    assertTrue(again.get("min_timestamp_ms").asLong() >= limit, again.toString());
   }
 
   @Test

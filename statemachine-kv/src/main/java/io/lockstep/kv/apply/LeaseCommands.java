@@ -220,7 +220,12 @@ final class LeaseCommands {
     }
     Alive alive = renew(draft, lease);
     return draft.level >= Level.THIRD
-        ? new Alive(id, alive.ttlMillis(), alive.expiresInMillis(), reports.of(lease))
+        ? new Alive(
+            id,
+            alive.ttlMillis(),
+            alive.expiresInMillis(),
+            reports.of(lease),
+            WorkerCommands.maxTimestamp(draft, lease))
         : alive;
   }
 

@@ -243,12 +243,16 @@ public final class ReplayedAnswer {
       meter.search(2);
       results.add(
           switch (result) {
-            case Alive(LeaseId id, long ttlMillis, long _, GrantReport first) -> {
+            case Alive(LeaseId id, long ttlMillis, long _, GrantReport first, long limit) -> {
               Lease lease = state.leases().get(id);
               yield lease == null
                   ? new Refused(missingLeaseFailure(id))
                   : new Alive(
-                      id, ttlMillis, expiresIn(lease), first == null ? null : reports.of(lease));
+                      id,
+                      ttlMillis,
+                      expiresIn(lease),
+                      first == null ? null : reports.of(lease),
+                      limit);
             }
             case Held(LockGranted granted) -> held(granted);
             case Polled(Result.Success status) -> polled(status);

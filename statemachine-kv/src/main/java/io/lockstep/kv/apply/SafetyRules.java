@@ -132,11 +132,10 @@ public class SafetyRules {
    * @param wallMillis the current wall-clock time
    * @param wallMillisMax the latest wall-clock time recorded for earlier holders, plus the cluster
    *     time that has passed since
-   * @param leaderlessMillis an upper bound of the timestamps that a holder used while there was no
-   *     leader
+   * @param limitMillis the latest timestamp that an earlier holder was allowed to use
    */
-  protected long usedUpTo(long wallMillis, long wallMillisMax, long leaderlessMillis) {
-    return Math.max(wallMillis, Math.max(wallMillisMax, leaderlessMillis));
+  protected long usedUpTo(long wallMillis, long wallMillisMax, long limitMillis) {
+    return Math.max(wallMillis, Math.max(wallMillisMax, limitMillis));
   }
 
   /** Whether a fence that has accepted {@code current} must refuse {@code token}. */

@@ -8,26 +8,37 @@ import io.lockstep.kv.command.Failure.NameNotFound;
 import io.lockstep.kv.command.Failure.PoolExhausted;
 import io.lockstep.kv.command.Failure.SizeDiffers;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Done;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
+import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.kv.primitive.WorkerPool.Reservation;
 import io.lockstep.kv.primitive.WorkerPool.Slot;
 import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.kv.primitive.WorkerTable.Held;
 import io.lockstep.kv.watch.Event.LeaseEnd;
+import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
 /**
- * Commands for worker ids. A lease gets the smallest free number of a pool, and holds the number
- * while the lease is alive.
+ * Commands for worker ids. A lease gets a free number of a pool, and holds the number while the
+ * lease is alive.
+ *
+ * <p>Holders put timestamps into the ids that they generate. From {@link Level#TENTH} on, the grant
+ * and each renewal record a limit for these, and the next holder begins above it. The limit is one
+ * TTL after the number's time, which follows the leader's clock but never goes back. So no clock of
+ * a client affects it.
  */
 final class WorkerCommands {
+  /** How many free numbers a request examines for one whose limit has passed. */
+  private static final int CANDIDATES_MAX = 1_024;
+
   private WorkerCommands() {}
 
   static Result lease(Draft draft, LeaseWorkerId request) {
@@ -49,9 +60,40 @@ final class WorkerCommands {
       long wait = first == null ? 0 : first.untilMillis() - draft.now + 1;
       return new PoolExhausted(current.size(), wait);
     }
+    if (draft.level >= Level.TENTH) {
+      number = soonestUsable(draft, current, wallMillis(draft, request));
+    }
     long growth = WorkerTable.growth(request.name(), current, number) + Lease.WEIGHT_BYTES;
     refusal = draft.growthRefusal(growth);
     return refusal == null ? grant(draft, request, current, number) : refusal;
+  }
+
+  private static long wallMillis(Draft draft, LeaseWorkerId request) {
+    return Math.max(request.wallMillis(), draft.wallMillis);
+  }
+
+  /**
+   * Returns the smallest free number whose limit has passed, so that its holder need not wait. If
+   * there is none, returns the one whose limit passes first. The pool must have a free number.
+   */
+  private static int soonestUsable(Draft draft, WorkerPool pool, long wall) {
+    int soonest = -1;
+    long shortestWait = Long.MAX_VALUE;
+    MapCursor<Integer, Boolean> free = pool.free().cursor();
+    for (int left = Math.min(CANDIDATES_MAX, pool.free().size()); left > 0; left--) {
+      draft.meter.search(1);
+      int number = Invariant.present(free.nextKey(), "the cursor has as many keys as its map");
+      Slot slot = pool.slots().require(number);
+      long wait = slot.limitMillis() - Math.max(wall, slot.wallMillisMax(draft.now));
+      if (wait <= 0) {
+        return number;
+      }
+      if (wait < shortestWait) {
+        soonest = number;
+        shortestWait = wait;
+      }
+    }
+    return pool.slots().size() < pool.size() ? pool.slots().size() : soonest;
   }
 
   private static Result grant(Draft draft, LeaseWorkerId request, WorkerPool pool, int number) {
@@ -59,42 +101,50 @@ final class WorkerCommands {
     Lease lease = draft.newLease(id, request.ttlMillis(), LeaseKind.PLAIN, List.of());
     draft.leases = draft.leases.with(lease);
     Slot before = pool.slot(number);
-    long wall = Math.max(request.wallMillis(), draft.wallMillis);
+    long wall = wallMillis(draft, request);
     long wallMax = before == null ? wall : Math.max(wall, before.wallMillisMax(draft.now));
-    long leaderless = before == null ? 0 : before.leaderlessMillis();
+    long earlierLimit = before == null ? 0 : before.limitMillis();
+    long limit = draft.level >= Level.TENTH ? wallMax + lease.ttlMillis() : 0;
     long term = draft.wallMillis > 0 ? draft.term : 0;
-    Slot slot = new Slot(id, wallMax, draft.now, 0, leaderless, term);
+    Slot slot = new Slot(id, wallMax, draft.now, 0, Math.max(earlierLimit, limit), term);
     draft.workers = draft.workers.put(request.name(), pool, number, slot);
-    long used = draft.rules.usedUpTo(wall, wallMax, leaderless);
-    return new WorkerLeased(id, number, used, lease.ttlMillis(), lease.expiresInMillis(draft.now));
+    long used = draft.rules.usedUpTo(wall, wallMax, earlierLimit);
+    return new WorkerLeased(
+        id, number, used, limit, lease.ttlMillis(), lease.expiresInMillis(draft.now));
+  }
+
+  /** The limit that {@link #recordTime} has just recorded for a lease; 0 if there is none. */
+  static long maxTimestamp(Draft draft, Lease lease) {
+    Held held = draft.level >= Level.TENTH ? draft.workers.heldBy(lease.id()) : null;
+    return held == null
+        ? 0
+        : draft.workers.pool(held.pool(), 0).slots().require(held.number()).wallMillisMax()
+            + lease.ttlMillis();
   }
 
   /**
-   * Records the leader's wall-clock time when the lease of a worker id is renewed, released or
-   * revoked. Does nothing for other leases. Holders put timestamps into the ids that they generate,
-   * and the next holder must start after the recorded time.
+   * Records the leader's wall-clock time and the limit when the lease of a worker id is renewed,
+   * released or revoked. Does nothing for other leases. The limit also rises at the end, which
+   * covers a holder that ignores it, as long as its clock is less than one TTL ahead.
    *
-   * <p>If the term has changed, the holder may have generated ids while there was no leader.
-   * Neither clock bounds those timestamps: cluster time stops without a leader, and a wall clock
-   * can be set back. But a holder stops within one TTL of its last response, so this method uses
-   * the last recorded time plus the TTL as the upper bound.
+   * <p>Below {@link Level#TENTH}, only a new term sets the limit: the holder may have generated ids
+   * while there was no leader. Neither clock bounds those timestamps: cluster time stops without a
+   * leader, and a wall clock can be set back. But a holder stops within one TTL of its last
+   * response, so this method uses the last recorded time plus the TTL as the upper bound.
    */
   static void recordTime(Draft draft, Lease lease) {
-    Held held = draft.wallMillis == 0 ? null : draft.workers.heldBy(lease.id());
+    boolean hasLimits = draft.level >= Level.TENTH;
+    Held held = hasLimits || draft.wallMillis > 0 ? draft.workers.heldBy(lease.id()) : null;
     if (held == null) {
       return;
     }
     WorkerPool pool = draft.workers.pool(held.pool(), 0);
     Slot before = pool.slots().require(held.number());
     long leaderless = before.term() == draft.term ? 0 : before.wallMillisMax() + lease.ttlMillis();
-    Slot after =
-        new Slot(
-            lease.id(),
-            Math.max(draft.wallMillis, before.wallMillisMax(draft.now)),
-            draft.now,
-            0,
-            Math.max(leaderless, before.leaderlessMillis()),
-            draft.term);
+    long wallMax = Math.max(draft.wallMillis, before.wallMillisMax(draft.now));
+    long limit =
+        Math.max(before.limitMillis(), hasLimits ? wallMax + lease.ttlMillis() : leaderless);
+    Slot after = new Slot(lease.id(), wallMax, draft.now, 0, limit, draft.term);
     draft.workers = draft.workers.put(held.pool(), pool, held.number(), after);
   }
 

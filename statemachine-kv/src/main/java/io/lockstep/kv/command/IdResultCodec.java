@@ -41,7 +41,7 @@ final class IdResultCodec {
           out.u8(161).varint(first).varint(last).varint(stampFirst);
       case FenceAdvanced(long token, boolean changed) -> out.u8(162).varint(token).bool(changed);
       case WorkerLeased worker -> {
-        FieldCodec.write(out.u8(163), worker.lease());
+        FieldCodec.write(tag(out, 163, 169, worker.maxTimestampMillis()), worker.lease());
         out.varint(worker.number()).varint(worker.minTimestampMillis());
         out.varint(worker.ttlMillis()).varint(worker.expiresInMillis());
       }
@@ -74,9 +74,27 @@ final class IdResultCodec {
     }
   }
 
-  /** A result with a due time has a tag of its own, which that time follows. */
-  private static ByteWriter tag(ByteWriter out, int plain, int withDue, long dueMillis) {
-    return dueMillis == 0 ? out.u8(plain) : out.u8(withDue).varint(dueMillis);
+  /** A result with a due time or a limit has a tag of its own, which that time follows. */
+  private static ByteWriter tag(ByteWriter out, int plain, int withTime, long millis) {
+    return millis == 0 ? out.u8(plain) : out.u8(withTime).varint(millis);
+  }
+
+  static long readMaxTimestamp(ByteReader in) {
+    long millis = Fields.number(in);
+    if (millis == 0) {
+      throw new Malformed("the limit of a worker id is 0");
+    }
+    return millis;
+  }
+
+  private static WorkerLeased readWorker(ByteReader in, long maxTimestampMillis) {
+    return new WorkerLeased(
+        FieldCodec.leaseId(in),
+        (int) FieldCodec.number(in, 1L << Limits.WORKER_ID_BITS_MAX),
+        in.varint(),
+        maxTimestampMillis,
+        in.varint(),
+        in.varint());
   }
 
   private static long readDue(ByteReader in) {
@@ -104,13 +122,8 @@ final class IdResultCodec {
       case 160 -> new IdsReserved(in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
       case 161 -> new IdsTaken(in.varint(), in.varint(), in.varint());
       case 162 -> new FenceAdvanced(in.varint(), in.bool());
-      case 163 ->
-          new WorkerLeased(
-              FieldCodec.leaseId(in),
-              (int) FieldCodec.number(in, 1L << Limits.WORKER_ID_BITS_MAX),
-              in.varint(),
-              in.varint(),
-              in.varint());
+      case 163 -> readWorker(in, 0);
+      case 169 -> readWorker(in, readMaxTimestamp(in));
       case 164 -> new LatchState(in.varint(), in.varint());
       case 165 -> readClaimed(in, 0);
       case 168 -> readClaimed(in, readDue(in));

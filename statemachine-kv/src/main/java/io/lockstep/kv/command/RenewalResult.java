@@ -8,9 +8,22 @@ public sealed interface RenewalResult {
    * The lease was renewed.
    *
    * @param grants null below {@link Level#THIRD}, and for a renewal through a key
+   * @param maxTimestampMillis the new limit of the lease's worker id, as in {@link
+   *     Result.WorkerLeased}; 0 for none. Only a result with {@code grants} has one
    */
-  record Alive(LeaseId lease, long ttlMillis, long expiresInMillis, @Nullable GrantReport grants)
+  record Alive(
+      LeaseId lease,
+      long ttlMillis,
+      long expiresInMillis,
+      @Nullable GrantReport grants,
+      long maxTimestampMillis)
       implements RenewalResult {
+    /** The result for a lease without a worker id. */
+    public Alive(
+        LeaseId lease, long ttlMillis, long expiresInMillis, @Nullable GrantReport grants) {
+      this(lease, ttlMillis, expiresInMillis, grants, 0);
+    }
+
     /** A result without a report of the grants. */
     public Alive(LeaseId lease, long ttlMillis, long expiresInMillis) {
       this(lease, ttlMillis, expiresInMillis, null);

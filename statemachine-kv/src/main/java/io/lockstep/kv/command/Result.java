@@ -248,13 +248,21 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
    *
    * @param minTimestampMillis the ids that the client generates must have timestamps later than
    *     this wall-clock time
+   * @param maxTimestampMillis they must have no timestamps later than this one, until a renewal
+   *     raises it; 0 below {@link Level#TENTH}
    */
   record WorkerLeased(
-      LeaseId lease, int number, long minTimestampMillis, long ttlMillis, long expiresInMillis)
+      LeaseId lease,
+      int number,
+      long minTimestampMillis,
+      long maxTimestampMillis,
+      long ttlMillis,
+      long expiresInMillis)
       implements OfPrimitives {
     /** Returns this result with another remaining time of the lease. */
     public WorkerLeased expiringIn(long millis) {
-      return new WorkerLeased(lease, number, minTimestampMillis, ttlMillis, millis);
+      return new WorkerLeased(
+          lease, number, minTimestampMillis, maxTimestampMillis, ttlMillis, millis);
     }
   }
 

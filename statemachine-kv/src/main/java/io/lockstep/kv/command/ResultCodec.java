@@ -133,7 +133,7 @@ public final class ResultCodec {
       case 18 -> new AccessChanged(in.bool());
       case 13 -> readFound(in);
       case 14 -> readTxn(in, depth);
-      case 160, 161, 162, 163, 164, 165, 166, 167, 168 -> IdResultCodec.readSuccess(tag, in);
+      case 160, 161, 162, 163, 164, 165, 166, 167, 168, 169 -> IdResultCodec.readSuccess(tag, in);
       case ShardCodec.JOINED,
           ShardCodec.RELEASED,
           ShardCodec.WORKER_REMOVED,
@@ -241,8 +241,9 @@ public final class ResultCodec {
     out.varint(results.size());
     for (RenewalResult result : results) {
       switch (result) {
-        case Alive(LeaseId lease, long ttl, long expiresIn, GrantReport grants) -> {
-          FieldCodec.write(out.u8(grants == null ? 0 : 4), lease);
+        case Alive(LeaseId lease, long ttl, long expiresIn, GrantReport grants, long limit) -> {
+          FieldCodec.write(
+              limit > 0 ? out.u8(5).varint(limit) : out.u8(grants == null ? 0 : 4), lease);
           out.varint(ttl).varint(expiresIn);
           if (grants != null) {
             grants.lost().writeTo(out.varint(grants.held()));
@@ -266,16 +267,21 @@ public final class ResultCodec {
             case 1 -> new Refused(FailureCodec.read(in.u8(), in));
             case 2 -> readPolled(in);
             case 3 -> readHeld(in);
-            case 4 ->
-                new Alive(
-                    FieldCodec.leaseId(in),
-                    in.varint(),
-                    in.varint(),
-                    new GrantReport(in.varint(), LostGrants.read(in)));
+            case 4 -> readReported(in, 0);
+            case 5 -> readReported(in, IdResultCodec.readMaxTimestamp(in));
             default -> throw new Malformed("unknown renewal result " + tag);
           });
     }
     return new Renewed(results);
+  }
+
+  private static Alive readReported(ByteReader in, long maxTimestampMillis) {
+    return new Alive(
+        FieldCodec.leaseId(in),
+        in.varint(),
+        in.varint(),
+        new GrantReport(in.varint(), LostGrants.read(in)),
+        maxTimestampMillis);
   }
 
   private static Held readHeld(ByteReader in) {

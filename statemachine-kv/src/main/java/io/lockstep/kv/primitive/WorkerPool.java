@@ -36,8 +36,8 @@ public record WorkerPool(
    * @param sinceMillis the cluster time at which the lease was last granted, renewed or released
    * @param reservedUntilMillis the cluster time at which the quarantine ends; 0 if the worker id is
    *     not in quarantine
-   * @param leaderlessMillis the latest wall-clock time that a holder may have used while the
-   *     cluster had no leader
+   * @param limitMillis the latest timestamp that a holder was allowed to use. Below {@link
+   *     io.lockstep.kv.command.Level#TENTH}, it covers only times without a leader
    * @param term the term of the last request of the holder; 0 if the term is not known or the
    *     worker id is not leased
    */
@@ -46,7 +46,7 @@ public record WorkerPool(
       long wallMillisMax,
       long sinceMillis,
       long reservedUntilMillis,
-      long leaderlessMillis,
+      long limitMillis,
       long term) {
     /** The latest known wall-clock time, advanced to {@code clusterTimeMillis}. */
     public long wallMillisMax(long clusterTimeMillis) {
@@ -60,12 +60,12 @@ public record WorkerPool(
      *     free at once
      */
     public Slot free(long reservedUntil) {
-      return new Slot(null, wallMillisMax, sinceMillis, reservedUntil, leaderlessMillis, 0);
+      return new Slot(null, wallMillisMax, sinceMillis, reservedUntil, limitMillis, 0);
     }
 
     /**
-     * A hash of all fields. {@code leaderlessMillis} and {@code term} are hashed only if one of
-     * them is set. This keeps the hash equal to that of earlier releases, which lack these fields.
+     * A hash of all fields. {@code limitMillis} and {@code term} are hashed only if one of them is
+     * set. This keeps the hash equal to that of earlier releases, which lack these fields.
      */
     private long digest(int number) {
       Digest digest =
@@ -74,8 +74,8 @@ public record WorkerPool(
               .add(wallMillisMax)
               .add(sinceMillis)
               .add(reservedUntilMillis);
-      if (leaderlessMillis > 0 || term > 0) {
-        digest.add(leaderlessMillis).add(term);
+      if (limitMillis > 0 || term > 0) {
+        digest.add(limitMillis).add(term);
       }
       return digest.value();
     }

@@ -31,7 +31,7 @@ public final class WorkerTableCodec {
         ByteWriter item = out.begin();
         Fields.write(item, slot.lease());
         item.varint(slot.wallMillisMax()).varint(slot.sinceMillis());
-        item.varint(slot.reservedUntilMillis()).varint(slot.leaderlessMillis()).varint(slot.term());
+        item.varint(slot.reservedUntilMillis()).varint(slot.limitMillis()).varint(slot.term());
         out.end();
       }
     }

@@ -419,7 +419,7 @@ public final class NewEpoch {
                     slot.wallMillisMax(),
                     slot.sinceMillis(),
                     0,
-                    slot.leaderlessMillis(),
+                    slot.limitMillis(),
                     0);
         workers = workers.put(next.key(), workers.pool(next.key(), pool.bits()), number, after);
       }

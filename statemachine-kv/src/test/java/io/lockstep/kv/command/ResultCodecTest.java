@@ -189,7 +189,10 @@ class ResultCodecTest {
           new FenceAdvanced(47, true),
           new IdsExhausted(),
           new StaleFence(47, 52),
-          new WorkerLeased(LEASE, 17, 1L << 41, 30_000, 29_000),
+          new WorkerLeased(LEASE, 17, 1L << 41, 0, 30_000, 29_000),
+          new WorkerLeased(LEASE, 17, 1L << 41, 1L << 42, 30_000, 29_000),
+          new Renewed(
+              List.of(new Alive(LEASE, 5, 4, new GrantReport(0, LostGrants.NONE), 1L << 42))),
           new SizeDiffers(10, 12),
           new PoolExhausted(1_024, 0),
           new LatchState(3, 2),

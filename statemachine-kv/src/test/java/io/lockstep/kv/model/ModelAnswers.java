@@ -439,7 +439,8 @@ public final class ModelAnswers {
                   alive.lease(),
                   alive.ttlMillis(),
                   model.leases.expiresIn(alive.lease()),
-                  alive.grants() == null ? null : model.leases.report(alive.lease()));
+                  alive.grants() == null ? null : model.leases.report(alive.lease()),
+                  alive.maxTimestampMillis());
     };
   }
 

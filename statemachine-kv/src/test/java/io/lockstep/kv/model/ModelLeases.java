@@ -215,7 +215,9 @@ public final class ModelLeases {
   private RenewalResult renewById(LeaseId id) {
     RenewalResult renewed = renewRunning(id);
     long ttl = running.get(id).ttl;
-    return model.level < 3 ? renewed : new Alive(id, ttl, expiresIn(id), report(id));
+    return model.level < 3
+        ? renewed
+        : new Alive(id, ttl, expiresIn(id), report(id), model.workers.limit(id, ttl));
   }
 
   /** The grants of a lease. No random run reaches the size limit for the reports of one result. */

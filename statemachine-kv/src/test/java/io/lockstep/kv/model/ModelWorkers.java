@@ -27,7 +27,9 @@ public final class ModelWorkers {
     public LeaseId lease;
     long unusedUntil = -1;
     final List<ClockReading> clockReadings = new ArrayList<>();
-    long leaderlessUntil;
+
+    /** The latest time that a holder was allowed to use. */
+    long allowedUntil;
 
     /**
      * The latest time that any of these clocks shows at cluster time {@code at}, assuming that none
@@ -86,9 +88,38 @@ public final class ModelWorkers {
       long wait = firstUnusedUntil == Long.MAX_VALUE ? 0 : firstUnusedUntil - model.now + 1;
       return new PoolExhausted(1L << command.bits(), wait);
     }
+    if (model.level >= 10 && pool != null) {
+      number = soonestUsable(pool, Math.max(command.wallMillis(), model.wallMillis));
+    }
     long growth = number < count ? 400 : 600 + command.name().length();
     Failure refusal = model.quotaRefusal(growth);
     return refusal == null ? grant(command, number) : refusal;
+  }
+
+  /** The free number whose holder must wait least; of several, the smallest. */
+  private int soonestUsable(Pool pool, long wallMillis) {
+    TreeMap<Long, Integer> byWait = new TreeMap<>();
+    for (int number = 0; number < pool.workers.size(); number++) {
+      Worker worker = pool.workers.get(number);
+      if (worker.lease == null && model.now > worker.unusedUntil) {
+        long time = Math.max(wallMillis, worker.latestClock(model.now));
+        byWait.putIfAbsent(Math.max(0, worker.allowedUntil - time), number);
+      }
+    }
+    if (pool.workers.size() < 1 << pool.bits) {
+      byWait.putIfAbsent(0L, pool.workers.size());
+    }
+    return byWait.firstEntry().getValue();
+  }
+
+  /** The limit of the lease's worker id just after a request of its holder; 0 for none. */
+  long limit(LeaseId lease, long ttl) {
+    return pools.values().stream()
+        .flatMap(pool -> pool.workers.stream())
+        .filter(worker -> model.level >= 10 && lease.equals(worker.lease))
+        .mapToLong(worker -> worker.latestClock(model.now) + ttl)
+        .findAny()
+        .orElse(0);
   }
 
   private Result grant(LeaseWorkerId command, int number) {
@@ -104,12 +135,11 @@ public final class ModelWorkers {
     worker.clockReadings.add(
         new ClockReading(wallMillis, model.now, model.wallMillis > 0 ? model.term : 0));
     model.leases.start(worker.lease, command.ttlMillis());
+    long used = Math.max(worker.latestClock(model.now), worker.allowedUntil);
+    long limit = limit(worker.lease, command.ttlMillis());
+    worker.allowedUntil = Math.max(worker.allowedUntil, limit);
     return new WorkerLeased(
-        worker.lease,
-        number,
-        Math.max(worker.latestClock(model.now), worker.leaderlessUntil),
-        command.ttlMillis(),
-        command.ttlMillis());
+        worker.lease, number, used, limit, command.ttlMillis(), command.ttlMillis());
   }
 
   /**
@@ -119,13 +149,14 @@ public final class ModelWorkers {
   void recordClock(LeaseId lease, long ttl) {
     for (Pool pool : pools.values()) {
       for (Worker worker : pool.workers) {
-        if (model.wallMillis > 0 && lease.equals(worker.lease)) {
+        if ((model.level >= 10 || model.wallMillis > 0) && lease.equals(worker.lease)) {
           ClockReading reading = worker.clockReadings.getLast();
           if (reading.term != model.term) {
-            worker.leaderlessUntil =
-                Math.max(worker.leaderlessUntil, worker.latestClock(reading.at) + ttl);
+            worker.allowedUntil =
+                Math.max(worker.allowedUntil, worker.latestClock(reading.at) + ttl);
           }
           worker.clockReadings.add(new ClockReading(model.wallMillis, model.now, model.term));
+          worker.allowedUntil = Math.max(worker.allowedUntil, limit(lease, ttl));
         }
       }
     }

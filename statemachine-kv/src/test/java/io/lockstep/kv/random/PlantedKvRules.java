@@ -154,7 +154,7 @@ public final class PlantedKvRules {
   /** The lower bound for timestamps ignores the clocks that earlier holders used. */
   public static final class EarlierClocksIgnored extends SafetyRules {
     @Override
-    protected long usedUpTo(long wallMillis, long wallMillisMax, long leaderlessMillis) {
+    protected long usedUpTo(long wallMillis, long wallMillisMax, long limitMillis) {
       return wallMillis;
     }
   }

@@ -3,15 +3,23 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Json;
 import java.util.concurrent.TimeUnit;
 
-/** The times of a lease, in nanoseconds on the client's clock. */
-record Expiry(long ttl, long renewAt, long deadline) {
+/**
+ * The times of a lease, in nanoseconds on the client's clock.
+ *
+ * @param maxTimestampMillis the latest time that the lease's worker id may use, in milliseconds
+ *     since 1970. It is about the leader's time at the deadline
+ */
+record Expiry(long ttl, long renewAt, long deadline, long maxTimestampMillis) {
+  static final long NO_LIMIT = Long.MAX_VALUE;
+
   /** Counts from the moment of sending, because the response may have been slow. */
   static Expiry of(Json body, long sentAt) {
     long start = sentAt + nanos(body.number("waited_ms", 0));
     return new Expiry(
         nanos(body.number("ttl_ms")),
         start + nanos(body.number("renew_after_ms")),
-        start + nanos(body.number("expires_in_ms")));
+        start + nanos(body.number("expires_in_ms")),
+        body.number("max_timestamp_ms", NO_LIMIT));
   }
 
   static Expiry of(Response response) {

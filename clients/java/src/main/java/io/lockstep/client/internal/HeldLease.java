@@ -5,7 +5,7 @@ import io.lockstep.client.Lease;
 import io.lockstep.client.LockstepException;
 
 /** A lease that the client renews. */
-final class HeldLease extends Held implements Lease {
+class HeldLease extends Held implements Lease {
   private final LeaseClient leases;
   private final String id;
 

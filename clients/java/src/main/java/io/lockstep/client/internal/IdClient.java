@@ -3,6 +3,8 @@ package io.lockstep.client.internal;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Ids;
 import io.lockstep.client.Json;
+import io.lockstep.client.SnowflakeGenerator;
+import io.lockstep.client.SnowflakeLayout;
 import io.lockstep.client.WorkerId;
 import java.time.Duration;
 
@@ -20,17 +22,43 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
   }
 
   @Override
+  public SnowflakeGenerator snowflake(String pool, SnowflakeLayout layout, Duration ttl) {
+    if (ttl.compareTo(LeasedSnowflakes.TTL_MAX) > 0) {
+      throw new IllegalArgumentException("The ttl is too long. Give at most 30 s.");
+    }
+    return new LeasedSnowflakes(
+        layout,
+        api.settings().clock(),
+        api.settings().timeout(),
+        () -> leaseForGenerator(pool, layout.workerBits(), ttl));
+  }
+
+  private LeasedSnowflakes.Worker leaseForGenerator(String pool, int bits, Duration ttl) {
+    Response response = requestWorkerId(pool, bits, ttl);
+    String cluster = KnownCluster.idOf(response.head);
+    WorkerIdLease lease = new WorkerIdLease(leases, response);
+    return new LeasedSnowflakes.Worker(
+        (int) response.json().number("id"),
+        lease.minTimestampMillis,
+        lease.timer,
+        () -> !cluster.equals(api.cluster.id()),
+        lease::close);
+  }
+
+  @Override
   public WorkerId leaseWorkerId(String pool, int bits, Duration ttl) {
+    Response response = requestWorkerId(pool, bits, ttl);
+    WorkerIdLease lease = new WorkerIdLease(leases, response);
+    return new WorkerId((int) response.json().number("id"), lease.minTimestampMillis, lease);
+  }
+
+  private Response requestWorkerId(String pool, int bits, Duration ttl) {
     leases.reserve();
-    Response response =
-        api.call(
-            Request.post("/v1/worker-ids/" + Request.escape(pool) + ":lease")
-                .body(Json.object().put("bits", bits).put("ttl", ttl))
-                .undoIfUnknown(
-                    "A worker id of '" + pool + "'",
-                    late -> LeaseClient.deletion(late.json().text("lease"))));
-    Json json = response.json();
-    return new WorkerId(
-        (int) json.number("id"), json.number("min_timestamp_ms"), leases.adopt(response));
+    return api.call(
+        Request.post("/v1/worker-ids/" + Request.escape(pool) + ":lease")
+            .body(Json.object().put("bits", bits).put("ttl", ttl))
+            .undoIfUnknown(
+                "A worker id of '" + pool + "'",
+                late -> LeaseClient.deletion(late.json().text("lease"))));
   }
 }

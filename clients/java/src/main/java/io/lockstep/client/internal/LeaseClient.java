@@ -48,11 +48,6 @@ public final class LeaseClient implements Leases {
     renewer.reserve();
   }
 
-  /** Starts to renew the lease in the field {@code lease} of a response. */
-  public Lease adopt(Response response) {
-    return hold(response.json().text("lease"), Expiry.of(response));
-  }
-
   private HeldLease hold(String id, Expiry expiry) {
     return new HeldLease(this, id, startRenewing(id, null, expiry));
   }

@@ -182,12 +182,12 @@ class GrantStatesTest {
         new LeaseTimer(
             "The lease",
             now::get,
-            new Expiry(ttl, ttl / 3, ttl),
+            new Expiry(ttl, ttl / 3, ttl, Expiry.NO_LIMIT),
             Log.NONE,
             new Threads(Resources.SYSTEM));
     advance(120);
 
-    timer.renewed(new Expiry(ttl, 2 * ttl, 3 * ttl));
+    timer.renewed(new Expiry(ttl, 2 * ttl, 3 * ttl, Expiry.NO_LIMIT));
 
     assertEquals(State.LOST, timer.state());
   }
