@@ -4,6 +4,7 @@ import { send } from "./call.js";
 import { campaign } from "./campaign.js";
 import { duration, escapeName, keyPath, readLeader, toBytes, type Item } from "./encoding.js";
 import { ignoring, throwIfStopped } from "./errors.js";
+import { BlockGenerator } from "./generator.js";
 import { enclosingGrants, hold } from "./hold.js";
 import { keysOf, write } from "./keys.js";
 import { runOnce } from "./once.js";
@@ -179,6 +180,12 @@ export class Lockstep {
     // A retry without a key only leaves a gap, whereas a key costs a log entry for each call.
     const request = { method: "POST", path, query: { count }, signal, repeatable: true };
     return BigInt(((await send(this.#transport, request)).json() as { first: string }).first);
+  }
+
+  /** Returns a generator that takes `blockSize` ids at once: 1 to 1,000,000, and 1,000 by default. */
+  idGenerator(sequence: string, options: { blockSize?: number } = {}): api.IdGenerator {
+    checkOptions(options, ["blockSize"]);
+    return new BlockGenerator(this.#transport, sequence, options.blockSize);
   }
 
   /**

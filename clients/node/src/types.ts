@@ -171,6 +171,23 @@ export interface Registration {
   close(): Promise<void>;
 }
 
+/**
+ * Serves the ids of a sequence from memory, and fetches the next block in the background. The ids
+ * are unique, but they increase only within one generator. It needs no closing; unused ids become
+ * a gap.
+ *
+ * After a restore, an operator may let the sequence go on below the ids in memory. So the generator
+ * drops them when its client sees another cluster, and serves them only within 30 s of its last
+ * successful request.
+ */
+export interface IdGenerator {
+  /**
+   * Waits for the cluster only if it can serve no id from memory. If it gets no block, it rejects,
+   * such as with `ids-exhausted` at the maximum of the sequence. A later call tries again.
+   */
+  next(options?: CallOptions): Promise<bigint>;
+}
+
 export interface Keys {
   /** Reads a key linearizably. */
   get(key: Data, options?: CallOptions): Promise<KeyValue | undefined>;

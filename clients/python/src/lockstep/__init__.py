@@ -21,6 +21,7 @@ from ._errors import (
 )
 from ._grant import Grant
 from ._history import History, HistoryEntry
+from ._id_generator import IdGenerator
 from ._ids import Ids, WorkerId
 from ._key_value import KeyValue
 from ._keys import Keys
@@ -60,6 +61,7 @@ __all__ = [
     "History",
     "HistoryEntry",
     "Holder",
+    "IdGenerator",
     "Ids",
     "KeyValue",
     "Keys",

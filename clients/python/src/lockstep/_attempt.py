@@ -100,7 +100,8 @@ class Attempt:
         if status < 300:
             if targets := connection.header("Lockstep-Move"):
                 self.transport.mover.asked(self.route, targets)
-            return read(connection, Response(status, body, sent_at, self.receipt.attempts > 1))
+            is_retry, cluster = self.receipt.attempts > 1, connection.header("Lockstep-Cluster")
+            return read(connection, Response(status, body, sent_at, is_retry, cluster or ""))
         problem = read_problem(status, body)
         self.receipt.maybe_applied = applied_before or problem.outcome != "not_applied"
         return problem

@@ -6,6 +6,7 @@ from functools import partial
 from ._cleanup import Cleanup
 from ._encoding import Duration, escape, ttl_text
 from ._errors import GrantLostError
+from ._id_generator import IdGenerator
 from ._lease import Lease, take_lease
 from ._leases import Leases
 from ._request import Request, Response
@@ -63,6 +64,10 @@ class Ids:
         path = f"/v1/ids/{escape(sequence)}:next"
         body = self._leases.api.call(Request("POST", path, {"count": count}, repeatable=True)).body
         return range(int(body["first"]), int(body["last"]) + 1)
+
+    def generator(self, sequence: str, *, block_size: int = 1000) -> IdGenerator:
+        """Returns a generator that takes 1 to 1,000,000 ids at once. It sends no request yet."""
+        return IdGenerator(self._leases.api, sequence, block_size)
 
     def worker_id(self, pool: str, *, bits: int, ttl: Duration = 15) -> WorkerId:
         """Leases a free number below 2**bits."""

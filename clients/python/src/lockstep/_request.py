@@ -93,12 +93,14 @@ class Response:
     Attributes:
         sent_at: the time on the client's clock before its attempt.
         is_retry: an earlier attempt has failed, and its request may still arrive.
+        cluster: the id of the cluster that has responded.
     """
 
     status: int
     body: Json
     sent_at: float
     is_retry: bool = False
+    cluster: str = ""
 
 
 @dataclass

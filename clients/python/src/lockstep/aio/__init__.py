@@ -9,6 +9,7 @@ PYTEST_DONT_REWRITE
 from ._client import Client, connect
 from ._election import Election
 from ._held import Claim, Grant, Leadership, Lease, WorkerId
+from ._id_generator import IdGenerator
 from ._keys import Ids, Keys
 from ._mutex import Mutex
 from ._opening import Opening
@@ -21,6 +22,7 @@ __all__ = [
     "Client",
     "Election",
     "Grant",
+    "IdGenerator",
     "Ids",
     "Keys",
     "Leadership",

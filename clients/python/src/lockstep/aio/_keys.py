@@ -9,6 +9,7 @@ from .._encoding import Data, Duration
 from .._grant import Guard
 from .._key_value import KeyValue
 from ._held import WorkerId, acquire
+from ._id_generator import IdGenerator
 from ._opening import Opening
 from ._threads import Threads, on_thread
 
@@ -54,6 +55,10 @@ class Ids:
 
     next = on_thread(_ids.Ids.next)
     reserve = on_thread(_ids.Ids.reserve)
+
+    def generator(self, sequence: str, *, block_size: int = 1000) -> IdGenerator:
+        """Returns a generator that takes 1 to 1,000,000 ids at once. It sends no request yet."""
+        return IdGenerator(self._blocking.generator(sequence, block_size=block_size))
 
     def worker_id(self, pool: str, *, bits: int, ttl: Duration = 15) -> Opening[WorkerId]:
         """Leases the smallest free number below 2**bits."""

@@ -24,6 +24,17 @@ public interface Ids {
   /** Returns 1 to 1,000,000 consecutive ids, as {@link #next(String)} returns one. */
   Range next(String sequence, int count);
 
+  /** Returns a generator that takes blocks of 1,000 ids. It sends no request yet. */
+  default IdGenerator generator(String sequence) {
+    return generator(sequence, 1_000);
+  }
+
+  /**
+   * Returns a generator that takes blocks of 1 to 1,000,000 ids. Larger blocks need fewer requests,
+   * and leave a larger gap when the program ends.
+   */
+  IdGenerator generator(String sequence, int blockSize);
+
   /**
    * Returns a generator with {@link SnowflakeLayout#twitter Twitter's layout} and a TTL of 15 s.
    */

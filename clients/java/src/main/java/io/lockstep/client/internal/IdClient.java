@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.ApiRequest;
+import io.lockstep.client.IdGenerator;
 import io.lockstep.client.Ids;
 import io.lockstep.client.Json;
 import io.lockstep.client.SnowflakeGenerator;
@@ -43,6 +44,11 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
         lease.timer,
         () -> !cluster.equals(api.cluster.id()),
         lease::close);
+  }
+
+  @Override
+  public IdGenerator generator(String sequence, int blockSize) {
+    return new BlockGenerator(api, sequence, blockSize);
   }
 
   @Override
