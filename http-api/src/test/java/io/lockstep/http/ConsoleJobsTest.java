@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 class ConsoleJobsTest extends ConsoleTestBase {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final ZoneId ZONE = ZoneId.of("Europe/Berlin");
-  private static final int PHONE_WIDTH = 390;
   private static final int PHONE_HEIGHT = 844;
 
   @AutoClose private final HttpTestNode aging = HttpTestNode.aging(HOUR);
@@ -51,13 +50,14 @@ class ConsoleJobsTest extends ConsoleTestBase {
         """
         { const x = [...document.querySelectorAll('%s .of-success')]
             .map(e => e.getBoundingClientRect().left);
-          x.length === 7 && x[4] - x[3] > 1.8 * (x[1] - x[0]) }"""
+          x.length === 7 && x[4] - x[3] > 1.8 * (x[1] - x[0]) }\
+        """
             .formatted(row(1)));
     page.await(
         "{ const e = document.querySelector('.strip .of-running');"
             + " e.offsetWidth > e.parentNode.offsetWidth / 4 }");
     if (Boolean.getBoolean("docs.write")) {
-      writePicture("../docs/jobs.png", 1280, 640);
+      writePicture("../docs/jobs.png", DESKTOP_WIDTH, 640);
     }
 
     put("clock", "moved"); // An aging node sends no heartbeats, so it would report old data.

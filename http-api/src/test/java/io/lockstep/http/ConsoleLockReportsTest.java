@@ -20,7 +20,7 @@ class ConsoleLockReportsTest extends ConsoleTestBase {
       page.awaitText("main", MARKUP + " holds l and waits for l");
       page.awaitText("#health.warn", "Clients are in a deadlock");
       page.click("Details");
-      page.awaitText(".timeline", MARKUP, "1 grant");
+      page.awaitText(".lanes", MARKUP, "1 grant");
       assertFits("locks/l");
       browser.run("document.querySelector('.axis a').click()");
       page.awaitText("main", "No client has waited or held in this period.");

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @InGroup(Group.SERVER)
 abstract class ConsoleTestBase {
   static final HttpOptions OPTIONS = HttpOptions.listen("127.0.0.1", 0);
+  static final int DESKTOP_WIDTH = 1280;
+  static final int PHONE_WIDTH = 390;
   static final String MARKUP = "<img src=x onerror=alert(1)>";
   static final List<String> VIEWS =
       List.of(
@@ -71,7 +73,7 @@ abstract class ConsoleTestBase {
   /** Opens the console when the node shows all earlier changes. */
   void open(String fragment) throws IOException {
     http.get("/v1/auth");
-    browser.resize(1280);
+    browser.resize(DESKTOP_WIDTH);
     page.open(node, fragment);
   }
 
@@ -104,16 +106,12 @@ abstract class ConsoleTestBase {
     assertEquals(List.of(), page.requests().stream().filter(r -> r.matches("40[013] .*")).toList());
   }
 
-  /** Asserts that the page and each of its tables fit, on a desktop and on a phone. */
+  /** Asserts that a view has no fault in its layout, on a desktop and on a phone. */
   void assertFits(String view) {
     assertShowsWithoutErrors(List.of(view));
-    for (int width : List.of(1280, 390)) {
+    for (int width : List.of(DESKTOP_WIDTH, PHONE_WIDTH)) {
       browser.resize(width);
-      page.await(
-          "document.documentElement.scrollWidth <= innerWidth && innerWidth === "
-              + width
-              + " && [...document.querySelectorAll('table')]"
-              + ".every(e => e.offsetWidth <= e.parentNode.clientWidth)");
+      assertEquals(List.of(), page.layoutFaults(), view + " at " + width + " px");
     }
   }
 }

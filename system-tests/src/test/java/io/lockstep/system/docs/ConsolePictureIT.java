@@ -78,7 +78,7 @@ class ConsolePictureIT {
       browser.resize(WIDTH);
       browser.preferColors("light");
       page.open(node.uri("/") + "#/locks?prefix=jobs/&since=" + start + "&until=" + Instant.now());
-      page.awaitText(".timeline", "/backup");
+      page.awaitText(".lanes", "/backup");
       assertEquals(1, page.count(".lane .expired"));
       assertEquals(1, page.count(".lane .forced"));
       if (WRITES) {
@@ -126,7 +126,7 @@ class ConsolePictureIT {
           page.await(
               "[...document.querySelectorAll('td:has(.runs)')]"
                   + ".every(cell => cell.scrollWidth <= cell.clientWidth)");
-          page.await("(document.querySelector('.timeline')?.scrollIntoView(), true)");
+          page.await("(document.querySelector('.lanes')?.scrollIntoView(), true)");
           Files.write(
               Path.of("target", view.replaceAll("\\W", "-") + width + ".png"),
               browser.screenshot());

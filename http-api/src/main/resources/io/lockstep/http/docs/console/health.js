@@ -197,8 +197,8 @@ export function Health({ session }) {
       <p class="headline">
         <strong>${first.text}</strong>
         ${warnings.length > 0 && html`<a class="badge warn" href="#/overview">${count(warnings.length, "warning")}</a>`}
+        ${first.detail && html`<span>${first.detail}</span>`}
       </p>
-      ${first.detail && html`<p>${first.detail}</p>`}
       ${others.map((finding) => html`<p>${finding.text}. ${finding.detail}</p>`)}
     </header>`;
 }

@@ -73,7 +73,7 @@ const Signs = () => html`
   </p>`;
 
 const JOB_COLUMNS = {
-  Job: ({ name, kind }) => html`<${Name} name=${name} href=${link("jobs", name, { kind })} />`,
+  Job: ({ name, kind, sharesName }) => html`<${Name} name=${name} href=${link("jobs", name, { kind })} /> ${sharesName && html`<small>${kind}</small>`}`,
   State: (job) => html`<${State} job=${job} />`,
   Runs: (job) => html`<${Strip} job=${job} />`,
   "Last success": lastSuccess,
@@ -98,7 +98,10 @@ async function readJobs(prefix) {
     page = await read(url("/v1/jobs", { prefix, runs: STRIP_RUNS, after: jobs.at(-1)?.name }));
     jobs.push(...page.items.map((job) => ({ ...job, name: bytesOf(job, "name"), now: Date.parse(page.now) })));
   } while (page.more);
-  return { ...page, jobs: jobs.sort((a, b) => b.problem - a.problem) };
+  // A once and a lock can have the same name.
+  const byName = Map.groupBy(jobs, (job) => job.name);
+  const rows = jobs.map((job) => ({ ...job, sharesName: byName.get(job.name).length > 1 }));
+  return { ...page, jobs: rows.sort((a, b) => b.problem - a.problem) };
 }
 
 function JobList({ query: { prefix = "", show, after } }) {
@@ -123,7 +126,7 @@ function JobList({ query: { prefix = "", show, after } }) {
       </div>`;
   };
   return html`
-    <div class="title of-jobs">
+    <div class="title">
       <h1>Jobs</h1>
       <${Filter} name="Jobs that start with" value=${prefix} linkTo=${(prefix) => link("jobs", "", { prefix, show })} />
     </div>

@@ -35,7 +35,7 @@ export function useWorkerIndexes(workers) {
 export function WorkerLink({ worker, indexes, selection }) {
   const selected = selection.worker === fromText(worker);
   return html`
-    <a class="worker" href=${selection.link({ worker: !selected && fromText(worker) })} aria-current=${selected ? "true" : undefined}>
+    <a class="shard-link" href=${selection.link({ worker: !selected && fromText(worker) })} aria-current=${selected ? "true" : undefined}>
       <span class="shard" style=${colour(indexes.get(worker))}>${letters(indexes.get(worker))}</span><${Text} of=${worker} />
     </a>`;
 }
@@ -57,7 +57,7 @@ function StateLegend({ group, selection }) {
   return html`
     <p class="shard-legend states">
       ${Object.keys(STATES).map((state) => html`
-        <a href=${selection.link({ state: state !== selection.state && state })} aria-current=${state === selection.state ? "true" : undefined}>
+        <a class="shard-link" href=${selection.link({ state: state !== selection.state && state })} aria-current=${state === selection.state ? "true" : undefined}>
           <span class="shard ${state}" />${number(byState.get(state)?.length ?? 0)} ${state}
         </a>`)}
     </p>`;

@@ -25,6 +25,9 @@ const TONES = {
   failing: "bad", "long reserved": "bad", overdue: "bad", unowned: "bad", removed: "bad", deleted: "bad",
 };
 
+/** A further line of a cell. */
+const Detail = ({ children }) => (children ? html`<p><small>${children}</small></p>` : null);
+
 function ChangeType({ type }) {
   const words = type.replaceAll("_", " ");
   return html`<${Badge} tone=${TONES[words]}>${words}<//>`;
@@ -76,7 +79,7 @@ function Failures({ shards, selection }) {
     Shard: ({ shard }) => html`<a href=${selection.link({ shard: String(shard) })}>${String(shard)}</a>`,
     State: ({ failing }) => html`<${Badge} tone=${failing ? "bad" : "warn"}>${failing ? "failing" : "given back"}<//>`,
     Owner: ({ worker }) => textIfAny(worker),
-    "Failed on": (shard) => html`${textIfAny(shard.failed_worker)} <small>${duration(shard.failed_ms)} ago</small>`,
+    "Failed on": (shard) => html`${textIfAny(shard.failed_worker)}<${Detail}>${duration(shard.failed_ms)} ago<//>`,
     "Last error": (shard) => textIfAny(shard.last_error),
   };
   return rows.length > 0 && html`
@@ -88,17 +91,18 @@ function Failures({ shards, selection }) {
 
 function Workers({ name, workers, indexes, selection }) {
   const session = useSession();
+  const hasWeights = workers.some((worker) => worker.weight > 1);
   const columns = {
     Worker: ({ worker }) => html`<${WorkerLink} worker=${worker} indexes=${indexes} selection=${selection} />`,
     State: (worker) => html`<${WorkerState} worker=${worker} />`,
     Owns: (worker) => number(worker.owned),
-    Target: (worker) => number(worker.target),
-    Weight: workers.some((worker) => worker.weight > 1) && ((worker) => number(worker.weight)),
-    Maximum: (worker) => worker.max && number(worker.max),
-    Grace: (worker) => worker.grace_ms > 0 && duration(worker.grace_ms),
-    "Time left": (worker) => timeLeft(worker, session),
-    User: (worker) => textIfAny(worker.user),
-    Lease: ({ lease }) => lease && html`<${Name} name=${lease} href=${session.may.any("lease", "read") && link("leases", lease)} />`,
+    Target: (worker) => html`
+      ${number(worker.target)}
+      <${Detail}>${hasWeights && `weight ${number(worker.weight)}`}<//><${Detail}>${worker.max && `at most ${number(worker.max)}`}<//>`,
+    "Time left": (worker) => html`${timeLeft(worker, session)}<${Detail}>${worker.grace_ms > 0 && `grace ${duration(worker.grace_ms)}`}<//>`,
+    Lease: ({ lease, user }) => (lease || user) && html`
+      ${lease && html`<${Name} name=${lease} href=${session.may.any("lease", "read") && link("leases", lease)} />`}
+      <${Detail}>${user && html`user ${textIfAny(user)}`}<//>`,
     "": ["write", "admin"].some((verb) => session.may.name("shard", verb, name)) &&
       ((worker) => worker.state !== "removed" && html`<${WorkerActions} name=${name} worker=${worker} may=${session.may} />`),
   };

@@ -46,7 +46,7 @@ function Lanes({ view, report, linkTo }) {
     <a href=${zoom((i + 0.5) / SECTIONS)} title="Zoom in from ${fullTime(at(i / SECTIONS))}">${clock(new Date(at(i / SECTIONS)))}</a>`);
   return html`
     ${report.lanes.length === 0 ? html`<${Note}>No client has waited or held in this period.<//>` : html`
-      <div class="timeline">
+      <div class="lanes">
         ${report.lanes.map((lane) => html`<${Lane} view=${view} lane=${lane} cells=${report.cells} at=${at} zoom=${zoom} />`)}
         <div class="axis">${sections}</div>
         <p class="signs">

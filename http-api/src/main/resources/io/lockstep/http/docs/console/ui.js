@@ -1,6 +1,6 @@
 // The parts that all views use. Preact sets each interpolated value as text, never as markup.
 import { percent } from "./format.js";
-import { useEffect, useRef, useState } from "./lib/hooks.js";
+import { useEffect, useLayoutEffect, useRef, useState } from "./lib/hooks.js";
 import htm from "./lib/htm.js";
 import { h } from "./lib/preact.js";
 import { fromText, label, toText, visible } from "./names.js";
@@ -53,12 +53,14 @@ export function Table({ rows, id, columns, empty }) {
   const cell = (heading, content) =>
     html`<td data-label=${heading}>${isShown(content) ? html`<div>${content}</div>` : null}</td>`;
   return html`
-    <table>
-      <thead><tr>${shown.map(([heading]) => html`<th scope="col">${heading}</th>`)}</tr></thead>
-      <tbody>
-        ${rows.map((row, i) => html`<tr key=${id(row)}>${shown.map(([heading, of]) => cell(heading, of(row, i)))}</tr>`)}
-      </tbody>
-    </table>`;
+    <div class="table">
+      <table>
+        <thead><tr>${shown.map(([heading]) => html`<th scope="col">${heading}</th>`)}</tr></thead>
+        <tbody>
+          ${rows.map((row, i) => html`<tr key=${id(row)}>${shown.map(([heading, of]) => cell(heading, of(row, i)))}</tr>`)}
+        </tbody>
+      </table>
+    </div>`;
 }
 
 /** Names with values. An entry without a value is left out. */
@@ -100,19 +102,28 @@ export const Choices = ({ title, options, chosen, onChange }) => html`
 export function Field({ value, onChange, ...attributes }) {
   const [typed, setTyped] = useState(null);
   const timer = useRef();
+  const reported = useRef();
   const latest = useRef();
   latest.current = onChange;
   useEffect(() => () => clearTimeout(timer.current), []);
   // The typed text stays until `value` changes from another cause, such as a link.
-  const text = typed && typed.values.includes(value) ? typed.text : (toText(value) ?? label(value));
-  useEffect(() => setTyped((last) => (last && fromText(last.text) === value ? null : last)), [value]);
+  useLayoutEffect(() => {
+    if (value !== reported.current) {
+      clearTimeout(timer.current);
+      setTyped(null);
+    }
+    reported.current = undefined;
+  }, [value]);
   const onInput = ({ target }) => {
     const bytes = fromText(target.value);
-    setTyped({ text: target.value, values: [value, bytes] });
+    setTyped(target.value);
     clearTimeout(timer.current);
-    timer.current = setTimeout(() => latest.current(bytes), TYPING_MILLIS);
+    timer.current = setTimeout(() => {
+      reported.current = bytes;
+      latest.current(bytes);
+    }, TYPING_MILLIS);
   };
-  return html`<input value=${text} onInput=${onInput} spellcheck=${false} autocomplete="off" ...${attributes} />`;
+  return html`<input value=${typed ?? toText(value) ?? label(value)} onInput=${onInput} spellcheck=${false} autocomplete="off" ...${attributes} />`;
 }
 
 /** A field that narrows a list. It replaces the address by the one that `linkTo` returns. */
