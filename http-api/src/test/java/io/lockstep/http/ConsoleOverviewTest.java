@@ -154,10 +154,7 @@ class ConsoleOverviewTest extends ConsoleTestBase {
     try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
       use(own);
       open("usage");
-      browser.run(
-          "{ const Plot = uPlot; window.plots = [];"
-              + " uPlot = function(...all) {"
-              + " plots.push(new Plot(...all)); return plots.at(-1); } }");
+      collectPlots();
       page.go("overview");
       page.await("plots.length === 3 && plots[2].axes[1]._values?.length > 1");
       String sizes = browser.run("plots[2].axes[1]._values.join()");
@@ -166,6 +163,51 @@ class ConsoleOverviewTest extends ConsoleTestBase {
           "plots.every(({ctx, bbox, axes}) => { ctx.font = axes[0].font[0];"
               + " return ctx.canvas.width - bbox.left - bbox.width"
               + " >= ctx.measureText('00:00:00').width / 2; })");
+    }
+  }
+
+  /** Puts each further chart into the page's array {@code plots}. */
+  private static void collectPlots() {
+    browser.run(
+        "{ const Plot = uPlot; window.plots = [];"
+            + " uPlot = function(...all) {"
+            + " plots.push(new Plot(...all)); return plots.at(-1); } }");
+  }
+
+  @Test
+  void verticalAxesHaveRoomForLargeValues() throws IOException {
+    open("usage");
+    collectPlots();
+    page.go("overview");
+    page.await("plots.length === 3 && plots.every(plot => plot.width > 0)");
+    String script =
+        """
+        Promise.all([[1, 1e4], [0, 2e9], [2, 2 ** 39]].map(async ([chart, value]) => {
+          const plot = plots[chart];
+          plot.setData(plot.series.map((_, i) => [i ? value : Date.now() / 1000]));
+          await null;
+          const {_values: labels, font, gap} = plot.axes[1];
+          plot.ctx.font = font[0];
+          const widest = Math.max(...labels.map(label => plot.ctx.measureText(label).width));
+          return labels.at(-1) + (widest + gap <= plot.bbox.left ? '' : ' is cut off');
+        })).then(labels => labels.join('|'))
+        """;
+    assertEquals("10 s|2,000,000,000/s|512 GiB", browser.run(script));
+  }
+
+  @Test
+  void overviewShowsNoMemberAsHealthyWhenItsNodeDoesNotAnswer() throws IOException {
+    try (Trio own = new Trio()) {
+      use(own.follower);
+      open("");
+      page.awaitText("[aria-label=Members]", "leader", "follower", "0 entries");
+
+      node.closeHttp();
+
+      page.awaitText("[aria-label=Members]", node.id + " this node does not answer");
+      page.awaitAll("[aria-label=Members] .badge:not(.bad)", "unknown", "unknown");
+      assertEquals(0, page.count("[data-label=Lag]"));
+      page.awaitAll(".legend b", "–", "–", "–", "–", "–");
     }
   }
 

@@ -14,6 +14,9 @@ const COLORS = ["--accent", "--second"];
 /** Room for half of the last time label, which is centred on its tick. */
 const RIGHT_PADDING = 28;
 
+/** Room before and after the labels of the vertical axis. */
+const LEFT_PADDING = 14;
+
 /** The steps of an axis for sizes, so that each label is a whole number of its unit. */
 const SIZE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
@@ -44,6 +47,15 @@ function timeRange() {
   return [Math.min(samples[0]?.seconds ?? last, last - SPAN_SECONDS_MIN), last];
 }
 
+/** The width of the vertical axis. The font of the canvas is in device pixels. */
+function labelWidth({ ctx, axes }, labels, axis) {
+  ctx.save();
+  ctx.font = axes[axis].font[0];
+  const widest = Math.max(0, ...(labels ?? []).map((label) => ctx.measureText(label).width));
+  ctx.restore();
+  return Math.ceil(widest / devicePixelRatio) + LEFT_PADDING;
+}
+
 function options(fields, format) {
   const ofSizes = format === size;
   const axis = { stroke: color("--muted"), font: "11px system-ui", ticks: { show: false } };
@@ -58,8 +70,8 @@ function options(fields, format) {
       y: { range: (_, min, max) => [0, Math.max(max > 0 ? max * 1.15 : 1, ofSizes ? 1024 : 0)] },
     },
     axes: [
-      { ...axis, size: 24, space: 80, grid: { show: false }, values: (_, ticks) => ticks.map((tick) => clock(new Date(tick * 1000))) },
-      { ...axis, size: 58, space: 28, ...(ofSizes && { incrs: SIZE_STEPS }), grid: { stroke: color("--line"), width: 1 }, values: (_, ticks) => ticks.map(format) },
+      { ...axis, size: 28, gap: 9, space: 80, grid: { show: false }, values: (_, ticks) => ticks.map((tick) => clock(new Date(tick * 1000))) },
+      { ...axis, size: labelWidth, space: 28, ...(ofSizes && { incrs: SIZE_STEPS }), grid: { stroke: color("--line"), width: 1 }, values: (_, ticks) => ticks.map(format) },
     ],
     series: [{}, ...fields.map((_, i) => ({
       stroke: color(COLORS[i]),
@@ -87,7 +99,8 @@ function Chart({ title, points, series, format }) {
   useEffect(() => {
     plot.current.setData(["seconds", ...fields].map((field) => points.map((point) => point[field] ?? null)));
   }, [points]);
-  const latest = (field) => points.at(-1)?.[field] ?? null;
+  const { problem } = useSession();
+  const latest = (field) => (problem ? null : (points.at(-1)?.[field] ?? null));
   return html`
     <${Card} title=${title}>
       <p class="legend">
@@ -100,6 +113,8 @@ function Chart({ title, points, series, format }) {
 
 const rounded = (value) => number(Number(value.toPrecision(value < 100 ? 2 : 3)));
 
+const latency = (millis) => (millis < 1000 ? `${rounded(millis)} ms` : `${rounded(millis / 1000)} s`);
+
 export function Charts() {
   const { cluster, node } = useSession();
   const { used_bytes: used, quota_bytes: quota } = cluster.state;
@@ -110,7 +125,7 @@ export function Charts() {
       <${Chart} title="Requests at ${node}" points=${points} series=${{ requests: "in all", failed: "failed" }}
         format=${(value) => `${rounded(value)}/s`} />
       <${Chart} title="Latency at ${node}" points=${points} series=${{ median: "median", slow: "99th percentile" }}
-        format=${(value) => `${rounded(value)} ms`} />
+        format=${latency} />
       <${Chart} title="Quota" points=${points} series=${{ usedBytes: quota > 0 ? `of ${size(quota)} used` : "used" }} format=${size} />
     </div>`;
 }

@@ -5,6 +5,7 @@ import { command, CommandLine } from "./command.js";
 import { Action } from "./dialog.js";
 import { Edit } from "./edit.js";
 import { Key } from "./key.js";
+import { useRef } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf, elementOf, folderOf, label } from "./names.js";
 import { whyEmpty } from "./permissions.js";
@@ -48,23 +49,32 @@ function Entries({ page, prefix, query }) {
     <${Pages} first=${query.after && link("keys", prefix)} next=${page.next && link("keys", prefix, { after: page.next })} />`;
 }
 
+/** A typed slash opens a folder, but the text stays relative to the folder in which the user began to type. */
+function NameFilter({ prefix }) {
+  const typed = useRef();
+  // The address follows the field a moment later, so the prefix before the last change also counts.
+  const folder = typed.current?.prefixes.includes(prefix) ? typed.current.folder : folderOf(prefix);
+  const linkTo = (start) => {
+    typed.current = { folder, prefixes: [prefix, folder + start] };
+    return link("keys", folder + start);
+  };
+  return html`<${Filter} key=${folder} name="Names that start with" value=${prefix.slice(folder.length)} linkTo=${linkTo} />`;
+}
+
 export function Keys({ route: { name: prefix, query } }) {
   const { may, revision, hasLeader } = useSession();
-  const folder = folderOf(prefix);
   const live = useLive(() => readFolder(may, prefix, query.after), [prefix, query.after], revision);
   const mayWrite = may.prefix("key", "write", prefix);
   return html`
     <div class="title">
-      <${Path} folder=${folder} />
+      <${Path} folder=${folderOf(prefix)} />
       ${mayWrite && html`<${Action} dialog=${() => html`<${Edit} name=${prefix} />`}>New key<//>`}
       ${mayWrite && prefix && may.prefix("key", "read", prefix) &&
         html`<${Action} dialog=${() => html`<${Revert} prefix=${prefix} to="15m" />`}>Revert folder<//>`}
     </div>
     <div class="split ${query.key ? "selected" : ""}">
       <section class="card" aria-label="Folder">
-        <header>
-          <${Filter} name="Names that start with" value=${prefix.slice(folder.length)} linkTo=${(start) => link("keys", folder + start)} />
-        </header>
+        <header><${NameFilter} prefix=${prefix} /></header>
         <${Loaded} live=${live}>${(page) => html`<${Entries} page=${page} prefix=${prefix} query=${query} />`}<//>
       </section>
       <div class="stack">

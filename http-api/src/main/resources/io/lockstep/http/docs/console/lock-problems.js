@@ -11,7 +11,12 @@ const TICKS = 3;
 /** The problems that only jobs have, each with its words after a number. */
 export const JOB_PROBLEMS = { late: "late", failing: "failing", overrunning: "overrunning", conflicting: "with conflicting schedules" };
 
-const viewOf = ({ kind, problem }) => (kind === "once" || problem in JOB_PROBLEMS ? "jobs" : `${kind}s`);
+/** A once and a lock can have the same name, so the address of a job has its kind. */
+function detailsOf(item) {
+  const { kind, problem } = item;
+  const name = bytesOf(item, "name");
+  return kind === "once" || problem in JOB_PROBLEMS ? link("jobs", name, { kind }) : link(`${kind}s`, name);
+}
 
 export function LockProblems({ kind, name, prefix }) {
   const { tick } = useSession();
@@ -21,7 +26,7 @@ export function LockProblems({ kind, name, prefix }) {
     <${Card} title="Problems of locks">
       ${data.items.map((item) => html`
         <${Warning}>
-          <${Text} of=${`${item.text}.`} /> ${!name && html`<a href=${link(viewOf(item), bytesOf(item, "name"))}>Details</a>`}
+          <${Text} of=${`${item.text}.`} /> ${!name && html`<a href=${detailsOf(item)}>Details</a>`}
         <//>`)}
       ${(data.more || !data.complete) && html`<${Note}>Further locks may have problems.<//>`}
     <//>`;

@@ -37,12 +37,16 @@ function certificate({ certificate_expires: expires }) {
   return days < CERTIFICATE_WARNING_DAYS ? html`<${Badge} tone="warn">expires in ${count(days, "day")}<//>` : `until ${date}`;
 }
 
-function state(member, hasLeader) {
+function state(member, { cluster, problem }) {
+  // The members are those of the node's last answer.
+  if (problem) {
+    return member.self ? html`<${Badge} tone="bad">${problem.status === 0 ? "does not answer" : "refuses to answer"}<//>` : html`<${Badge}>unknown<//>`;
+  }
   if (!member.connected) {
     const seen = member.report_age_ms !== undefined && `last seen ${duration(member.report_age_ms)} ago`;
     return html`<${Badge} tone="bad">down<//> <small>${seen}</small>`;
   }
-  if (!hasLeader) {
+  if (cluster.leader === null) {
     return html`<${Badge} tone="warn">no leader<//>`;
   }
   const role = member.voter ? "follower" : member.role;
@@ -50,16 +54,17 @@ function state(member, hasLeader) {
 }
 
 function Members() {
-  const { cluster, may } = useSession();
+  const session = useSession();
+  const { cluster, may, problem } = session;
   const { members } = cluster;
   const name = (member) =>
     !member.self && /^https?:\/\//.test(member.client ?? "") ? html`<a href=${member.client}>${member.id}</a>` : member.id;
   const disk = (member) => `${size(member.disk_free_bytes)} free`;
   const columns = {
     Member: (member) => html`<b class="text">${name(member)}</b> <small>${member.self && "this node"}</small>`,
-    State: (member) => state(member, cluster.leader !== null),
+    State: (member) => state(member, session),
     Zone: (member) => member.zone && html`<${Text} of=${member.zone} /> <small>${member.zone === cluster.leader_zone && "preferred"}</small>`,
-    Lag: (member) => cluster.leader && member.connected && member.lag !== undefined && `${number(member.lag)} ${member.lag === 1 ? "entry" : "entries"}`,
+    Lag: (member) => !problem && cluster.leader && member.connected && member.lag !== undefined && `${number(member.lag)} ${member.lag === 1 ? "entry" : "entries"}`,
     Version: (member) => member.version,
     Disk: (member) =>
       member.disk_free_bytes !== undefined && (member.disk_short ? html`<${Badge} tone="bad">${disk(member)}<//>` : disk(member)),

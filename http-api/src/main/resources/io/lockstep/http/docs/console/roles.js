@@ -27,11 +27,16 @@ const unknownOf = (json, known) => Object.fromEntries(Object.entries(json).filte
 
 const union = (...lists) => [...new Set(lists.flat())];
 
-/** A permission as the dialog holds it. `bound` is the value of the field `scope`, in bytes. */
+/**
+ * A permission as the dialog holds it. `bound` is the value of the field `scope`, in bytes. As on the command line,
+ * a star at the end of a prefix is not part of it. So a prefix that does end with a star gets a second one.
+ */
 function fromJson(json) {
   const scope = Object.keys(SCOPES).find((field) => bytesOf(json, field) !== undefined) ?? "all";
   const unknown = unknownOf(json, /^(on|may|(name|prefix|from|to)(_b64)?)$/);
-  return { id: ++lastId, unknown, on: json.on, may: json.may, scope, bound: bytesOf(json, scope) ?? "", to: bytesOf(json, "to") ?? "" };
+  const stored = bytesOf(json, scope) ?? "";
+  const bound = scope === "prefix" && stored.endsWith("*") ? `${stored}*` : stored;
+  return { id: ++lastId, unknown, on: json.on, may: json.may, scope, bound, to: bytesOf(json, "to") ?? "" };
 }
 
 const allOf = ({ permissions, tree_permissions = [] }) => [...permissions, ...tree_permissions];
@@ -41,11 +46,20 @@ const scopesOf = (on) => Object.entries(SCOPES).filter(([scope]) => on !== "tree
 
 const newPermission = () => fromJson({ on: "key", may: ["read"], prefix: "" });
 
-const scopeOf = ({ on, scope }) => (UNNAMED_KINDS.includes(on) ? "all" : on === "tree" && scope === "from" ? "prefix" : scope);
+/** `starred` means that the user has typed a name with a star at its end, which makes it a prefix. */
+const scopeOf = ({ on, scope, starred }) => (UNNAMED_KINDS.includes(on) ? "all" : starred || (on === "tree" && scope === "from") ? "prefix" : scope);
+
+/** The permission that the fields mean. */
+function meaningOf(permission) {
+  const scope = scopeOf(permission);
+  if (scope !== "prefix") {
+    return { ...permission, scope };
+  }
+  return { ...permission, scope: permission.bound === "*" ? "all" : scope, bound: permission.bound.replace(/\*$/, "") };
+}
 
 function toJson(permission) {
-  const { on, may, bound, to } = permission;
-  const scope = scopeOf(permission);
+  const { on, may, scope, bound, to } = meaningOf(permission);
   return { ...permission.unknown, on, may, ...(scope !== "all" && { [`${scope}_b64`]: toBase64Url(bound) }), ...(scope === "from" && to && { to_b64: toBase64Url(to) }) };
 }
 
@@ -55,8 +69,8 @@ const isComplete = (permission) =>
 
 /** The value of --allow; null if that option cannot express the permission. */
 function toOption(permission) {
-  const { on, may, bound } = permission;
-  const names = { all: "", prefix: bound ? `:${bound}*` : null, name: bound.endsWith("*") ? null : `:${bound}`, from: null }[scopeOf(permission)];
+  const { on, may, scope, bound } = meaningOf(permission);
+  const names = { all: "", prefix: bound ? `:${bound}*` : null, name: bound.endsWith("*") ? null : `:${bound}`, from: null }[scope];
   return names === null ? null : `${on}:${may.join(",")}${names}`;
 }
 
@@ -76,16 +90,18 @@ const Select = ({ title, options, value, onChange }) => html`
 
 function PermissionFields({ permission, onChange, onRemove }) {
   const set = (field) => (value) => onChange({ ...permission, [field]: value });
-  const bytes = (title, field) => html`
-    <${Input} title=${title} name=${field} value=${toText(permission[field]) ?? label(permission[field])} onChange=${(text) => set(field)(fromText(text))} />`;
+  const setScope = (scope) => onChange({ ...permission, scope, starred: false });
+  const setBound = (bound) => onChange({ ...permission, bound, starred: permission.scope === "name" && bound.endsWith("*") });
+  const bytes = (title, field, onBytes) => html`
+    <${Input} title=${title} name=${field} value=${toText(permission[field]) ?? label(permission[field])} onChange=${(text) => onBytes(fromText(text))} />`;
   const scope = scopeOf(permission);
   return html`
     <li>
       <${Select} title="Kind" options=${union(KINDS, permission.on).map((kind) => [kind, kind])} value=${permission.on} onChange=${set("on")} />
       <${Choices} title="May" options=${union(VERBS, permission.may)} chosen=${permission.may} onChange=${set("may")} />
-      ${NAMED_KINDS.includes(permission.on) && html`<${Select} title="Names" options=${scopesOf(permission.on)} value=${scope} onChange=${set("scope")} />`}
-      ${scope !== "all" && bytes({ prefix: "Prefix", name: "Name", from: "First name" }[scope], "bound")}
-      ${scope === "from" && bytes("To before", "to")}
+      ${NAMED_KINDS.includes(permission.on) && html`<${Select} title="Names" options=${scopesOf(permission.on)} value=${scope} onChange=${setScope} />`}
+      ${scope !== "all" && bytes({ prefix: "Prefix", name: "Name", from: "First name" }[scope], "bound", setBound)}
+      ${scope === "from" && bytes("To before", "to", set("to"))}
       <button type="button" onClick=${onRemove}>Remove</button>
     </li>`;
 }
@@ -131,7 +147,7 @@ export function Roles({ route: { query: { prefix = "" } } }) {
   const columns = {
     Role: ({ role }) => html`<b><${Text} of=${role} /></b>`,
     Permissions: (role) =>
-      allOf(role).length > 0 ? html`<ul>${allOf(role).map((json) => html`<${Described} permission=${fromJson(json)} />`)}</ul>` : "none",
+      allOf(role).length > 0 ? html`<ul>${allOf(role).map((json) => html`<${Described} permission=${meaningOf(fromJson(json))} />`)}</ul>` : "none",
     "": mayManage && ((role) => html`
       <span class="actions">
         <${Action} name="Edit ${role.role}" dialog=${() => html`<${EditRole} role=${role} />`}>Edit<//>

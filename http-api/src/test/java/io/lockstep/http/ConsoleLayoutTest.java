@@ -1,0 +1,174 @@
+package io.lockstep.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.http.fixture.BusyCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Checks the layout of each view and dialog on a desktop and on a phone. With {@code
+ * -Dconsole.pictures=true}, it writes a picture of each to {@code target/console}.
+ */
+class ConsoleLayoutTest extends ConsoleTestBase {
+  private static BusyCluster cluster;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = new BusyCluster();
+    browser.preferColors("light");
+    page.open(cluster.node(), "sign-in");
+    page.signIn(cluster.administrator());
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # The address               | Elements that the view must show
+          overview                    | .chart canvas; .brief li; .warning; td .name
+          keys/shop/                  | .folder; .timeline .diff
+          keys/shop/?key=shop/config  | pre; .timeline li + li
+          keys/shop/?key=shop/logo    | .Hex; .timeline .diff
+          changes                     | .timeline li + li; .diff mark
+          locks                       | tbody tr + tr; .lane i; .warning
+          locks/deploy/payments       | [aria-label=Queue] td; .lane .forced
+          elections                   | td; .lane i
+          elections/orders-db/primary | [aria-label=Queue] td; pre; .lane i
+          semaphores                  | td; .lane i
+          semaphores/ci/builders      | [aria-label=Holders] tr + tr; .lane i
+          jobs                        | tr + tr .strip
+          jobs/billing/invoices       | .strip i; tr + tr
+          shards                      | tr + tr
+          tree/kafka                  | .facts; pre; tr + tr
+          tree/kafka?tab=sizes        | tr + tr
+          tree/kafka?tab=history      | .timeline li + li; .diff
+          tree/kafka/lock?tab=holders | [aria-label=Waiters] td
+          tree?tab=sessions           | tr + tr
+          leases                      | tr + tr; td .badge
+          usage                       | [aria-label=Prefixes] .meter; [aria-label=Users] .meter
+          users                       | tr + tr
+          users/billing-service       | [aria-label=Tokens] td
+          roles                       | td li + li
+          sign-in                     | .sign-in
+          """)
+  void viewLooksRight(String view, String elements) throws IOException {
+    page.go(view);
+    awaitElements(elements);
+    assertLooksRight(view);
+  }
+
+  @Test
+  void groupWithAFailedShardLooksRight() throws IOException {
+    cluster.failShard();
+    page.go("shards/orders");
+    awaitElements(".shard-grid; [aria-label=Failures]; .brief li");
+    assertLooksRight("shards/orders");
+  }
+
+  @Test
+  void leaseLooksRight() throws IOException {
+    page.go("leases/" + cluster.lease());
+    awaitElements(".facts .badge; .entries li");
+    assertLooksRight("lease");
+  }
+
+  @ParameterizedTest(name = "{1} in {0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # The address              | The button              | What the dialog must show
+          overview                   | Make leader             | code
+          keys/shop/                 | New key                 | textarea
+          keys/shop/?key=shop/config | Edit                    | textarea
+          keys/shop/?key=shop/config | Delete                  | .diff
+          changes/shop/              | Undo                    | .preview .diff
+          changes/shop/              | Revert folder to before | .preview .diff
+          locks/deploy/payments      | Release by force        | input
+          shards/orders              | Resize                  | .choices
+          shards/orders              | Remove                  | code
+          tree/kafka                 | Edit data               | textarea
+          tree/kafka/config          | Delete subtree          | li
+          tree/kafka?tab=history     | Revert to before        | .preview li
+          tree?tab=sessions          | Remove session          | .preview li
+          users/billing-service      | Edit                    | .choices
+          users/billing-service      | New token               | .fields
+          roles                      | Edit billing            | .permissions li + li
+          """)
+  void dialogLooksRight(String view, String button, String elements) throws IOException {
+    page.go(view);
+    page.awaitLoaded();
+    page.click(button);
+    try {
+      awaitElements("dialog " + elements);
+      assertLooksRight(view + " " + button);
+    } finally {
+      browser.run("document.querySelector('dialog')?.close()");
+      page.await("!document.querySelector('dialog')");
+    }
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          .timeline { display: grid; grid-template-columns: 220px 1fr } | not below the previous row
+          .event .name { margin-left: -40px }                           | overlaps
+          .diff { height: 8px }                                         | cut off
+          .event .badge { width: 20px }                                 | sticks out
+          .title { min-width: 200vw }                                   | scrolls sideways
+          """)
+  void checkFindsABrokenStyle(String rule, String fault) {
+    page.go("changes");
+    browser.resize(DESKTOP_WIDTH);
+    awaitElements(".timeline li + li");
+    browser.run(
+        "document.adoptedStyleSheets = [new CSSStyleSheet()];"
+            + " document.adoptedStyleSheets[0].replaceSync('%s')".formatted(rule));
+    List<String> faults = page.layoutFaults();
+    browser.run("document.adoptedStyleSheets = []");
+
+    assertTrue(faults.stream().anyMatch(found -> found.startsWith(fault)), faults.toString());
+  }
+
+  private static void awaitElements(String selectors) {
+    for (String selector : selectors.split(";", -1)) {
+      page.await("!!document.querySelector('" + selector + "')");
+    }
+    page.awaitLoaded();
+  }
+
+  private static void assertLooksRight(String name) throws IOException {
+    List<String> faults = new ArrayList<>();
+    for (int width : List.of(DESKTOP_WIDTH, PHONE_WIDTH)) {
+      browser.resize(width);
+      page.layoutFaults().forEach(fault -> faults.add("at " + width + " px, " + fault));
+      if (Boolean.getBoolean("console.pictures")) {
+        Path directory = Files.createDirectories(Path.of("target/console"));
+        Files.write(
+            directory.resolve(name.replaceAll("\\W+", "-") + "-" + width + ".png"),
+            page.count("dialog") > 0 ? browser.screenshot() : browser.screenshotOfPage());
+      }
+    }
+    assertEquals(List.of(), faults, name);
+  }
+}
