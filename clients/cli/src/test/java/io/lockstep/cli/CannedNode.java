@@ -25,6 +25,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class CannedNode implements AutoCloseable {
   public final Queue<String> replies = new ConcurrentLinkedQueue<>();
 
+  /** The response after the prepared ones. */
+  volatile String defaultReply = problem(503, "no-leader");
+
   /** The targets of the requests. */
   public final List<String> requests = new CopyOnWriteArrayList<>();
 
@@ -87,11 +90,10 @@ public final class CannedNode implements AutoCloseable {
     return said;
   }
 
-  /** Without a prepared response the node has no leader. */
   private void respond(HttpExchange exchange) throws IOException {
     requests.add(exchange.getRequestURI().toString());
     bodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-    Json reply = parse(replies.isEmpty() ? problem(503, "no-leader") : replies.remove());
+    Json reply = parse(replies.isEmpty() ? defaultReply : replies.remove());
     byte[] body = reply.toBytes();
     exchange.getResponseHeaders().add("Lockstep-Node", "n1");
     exchange.sendResponseHeaders((int) reply.number("status", 200), body.length);

@@ -8,16 +8,12 @@ import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A command under a grant outlasts an outage at its start, and the end of its token. The renewals
- * of a lease outlast one too.
- */
+/** A command under a grant outlasts an outage at its start, and the end of its token. */
 class OutageAndTokenIT {
   @TempDir private static Path folder;
   private static Cluster cluster;
@@ -66,32 +62,6 @@ class OutageAndTokenIT {
     } finally {
       cluster.restartKilled();
     }
-  }
-
-  @InGroup(Group.CLIENT_FAULTS)
-  @Test
-  void keepAliveOutlastsAnOutageThatIsLongerThanTheTtl() throws Exception {
-    String lease = administer("lease grant --ttl=15s").out().strip();
-    String renew = "lockstep lease renew $2 --auth-token-file $1 ";
-    try (Job job = Job.shell(folder, endpoint, renew + "--keep-alive", "" + admin, lease)) {
-      job.awaitOutput("Renewed the lease");
-      cluster.kill(0);
-      job.awaitOutput("keeps trying");
-      try (Job single = Job.shell(folder, endpoint, renew + "--timeout 15s", "" + admin, lease)) {
-        single.assertStatus(69);
-      }
-      cluster.restartKilled();
-      AtomicLong last = new AtomicLong(remainingMillis(lease));
-      Job.until("a renewal", () -> last.getAndSet(remainingMillis(lease)) < last.get());
-      administer("lease revoke " + lease);
-      job.assertStatus(76);
-    } finally {
-      cluster.restartKilled();
-    }
-  }
-
-  private static long remainingMillis(String lease) {
-    return administer("lease show -o json " + lease).json().number("expires_in_ms");
   }
 
   @Test

@@ -1,0 +1,46 @@
+package io.lockstep.cli;
+
+import static io.lockstep.cli.CannedNode.problem;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.cli.common.Invocation;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Map;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(120)
+class LeaseRenewCommandTest {
+  /** The outage lasts until the command reports that a renewal has used up its time. */
+  @ParameterizedTest
+  @CsvSource({"410,lease-expired,76", "404,lease-not-found,76", "403,forbidden,77"})
+  void keepAliveOutlastsAnOutageAndEndsWithARefusal(int status, String code, int exitStatus) {
+    try (CannedNode node = new CannedNode()) {
+      node.replies.add("{'ttl_ms':3000,'expires_in_ms':3000,'renew_after_ms':1}");
+      ByteArrayOutputStream err =
+          new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+              if (size() > 0) {
+                node.defaultReply = problem(status, code);
+              }
+            }
+          };
+      Map<String, String> environment = Map.of("LOCKSTEP_ENDPOINTS", node.endpoint());
+      InputStream in = InputStream.nullInputStream();
+      Invocation invocation =
+          new Invocation(environment, in, OutputStream.nullOutputStream(), err, false, false);
+
+      int actual = Main.run(invocation, "lease", "renew", "0000000000000001ffff", "--keep-alive");
+
+      String said = err.toString(UTF_8);
+      assertEquals(exitStatus, actual, said);
+      assertTrue(said.contains("the command keeps trying"), said);
+    }
+  }
+}
