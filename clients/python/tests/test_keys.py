@@ -80,6 +80,17 @@ class KeysTest(NodeTestCase):
         self.ls.kv.put(self.name, "", ttl=600)
         self.assertTrue(self.ls.kv.touch(self.name))
 
+    def test_sequence_is_set_read_and_listed(self):
+        self.assertIsNone(self.ls.ids.sequence(self.name))
+        raised = self.ls.ids.set(self.name, next=2**55, max=2**59)
+        self.assertEqual(lockstep.SequenceInfo(self.name, 2**55, 2**59, "active", None), raised)
+        self.assertEqual(raised, self.ls.ids.sequence(self.name))
+        self.assertEqual([raised], self.ls.ids.sequences(self.name))
+        self.assertEqual(2**55, self.ls.ids.next(self.name))
+        with self.assertRaises(lockstep.LockstepError) as refused:
+            self.ls.ids.set(self.name, max=5)
+        self.assertEqual("sequence-bound", refused.exception.code)
+
     def test_ids_are_unique(self):
         block = self.ls.ids.reserve(self.name, 10)
         self.assertEqual(10, len(block))

@@ -32,6 +32,7 @@ from ._mutex import Mutex
 from ._once import Claim
 from ._prefix_cache import PrefixCache
 from ._registration import Registration
+from ._sequence_info import SequenceInfo
 from ._shard import Shard
 from ._shard_group import ShardGroup
 from ._shard_history import GroupChange, GroupHistory
@@ -76,6 +77,7 @@ __all__ = [
     "PrefixCache",
     "Registration",
     "Reset",
+    "SequenceInfo",
     "Shard",
     "ShardGroup",
     "ShardStatus",

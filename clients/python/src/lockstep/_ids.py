@@ -5,11 +5,12 @@ from functools import partial
 
 from ._cleanup import Cleanup
 from ._encoding import Duration, escape, ttl_text
-from ._errors import GrantLostError
+from ._errors import GrantLostError, LockstepError
 from ._id_generator import IdGenerator
 from ._lease import Lease, take_lease
 from ._leases import Leases
 from ._request import Request, Response
+from ._sequence_info import SequenceInfo, read_sequence
 
 
 class WorkerId(Lease):
@@ -68,6 +69,40 @@ class Ids:
     def generator(self, sequence: str, *, block_size: int = 1000) -> IdGenerator:
         """Returns a generator that takes 1 to 1,000,000 ids at once. It sends no request yet."""
         return IdGenerator(self._leases.api, sequence, block_size)
+
+    def set(
+        self, sequence: str, *, next: int | None = None, max: int | None = None
+    ) -> SequenceInfo:
+        """Sets the next id or the maximum of a sequence. Needs the permission `admin`.
+
+        A sequence that is already past `next` keeps its position, so the call is safe to repeat.
+        Between a restore and the first id, the call lowers the sequence to `next`, unless that is
+        below its `backup_next`. So give only an id above all that are in use.
+        """
+        body = {name: str(id) for name, id in (("next", next), ("max", max)) if id is not None}
+        request = Request("POST", f"/v1/ids/{escape(sequence)}:set", body=body)
+        return read_sequence(self._leases.api.call(request).body)
+
+    def sequence(self, name: str) -> SequenceInfo | None:
+        """Reads a sequence without taking an id. Returns None if it was never used or set."""
+        try:
+            body = self._leases.api.call(Request("GET", f"/v1/ids/{escape(name)}")).body
+        except LockstepError as error:
+            if error.code != "name-not-found":
+                raise
+            return None
+        return read_sequence(body)
+
+    def sequences(self, prefix: str = "") -> list[SequenceInfo]:
+        """Lists the sequences whose names begin with `prefix`."""
+        found: list[SequenceInfo] = []
+        query = {"prefix": prefix or None}
+        while True:
+            page = self._leases.api.call(Request("GET", "/v1/ids", query)).body
+            found.extend(map(read_sequence, page["items"]))
+            if not page["more"]:
+                return found
+            query = {**query, "after": page["next"]}
 
     def worker_id(self, pool: str, *, bits: int, ttl: Duration = 15) -> WorkerId:
         """Leases a free number below 2**bits."""

@@ -185,6 +185,24 @@ groups:
           summary: '{{ $value }} grants in {{ $labels.job }} have outlived their longest hold'
           runbook: docs/how-to/respond-to-alerts.md#lockstepholderoverdue
 
+      - alert: LockstepSequenceNearMax
+        expr: max by (namespace, job) (lockstep_sequences_near_max and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} sequences in {{ $labels.job }} have used 90 % of their maximum'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepsequencenearmax
+
+      - alert: LockstepSequenceWaiting
+        expr: max by (namespace, job) (lockstep_sequences_waiting and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $value }} sequences in {{ $labels.job }} refuse ids until their next id is set'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepsequencewaiting
+
       - alert: LockstepJobFailing
         expr: max by (namespace, job, kind, prefix, name) (lockstep_job_problems{problem="failing"} and on (namespace, job, instance) lockstep_raft_role == 3) > 0
         for: 5m

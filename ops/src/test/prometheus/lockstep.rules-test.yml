@@ -304,6 +304,38 @@ tests:
               summary: '2 jobs in a have failed in their last run'
               runbook: docs/how-to/respond-to-alerts.md#lockstepjobfailing
 
+  - name: LockstepSequenceNearMax follows the leader's view
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_sequences_near_max{job="a", instance="n1"}', values: '0 0 2x28' }
+      - { series: 'lockstep_sequences_near_max{job="a", instance="n2"}', values: '9x30' }
+    alert_rule_test:
+      - { eval_time: 90s, alertname: LockstepSequenceNearMax }
+      - eval_time: 3m
+        alertname: LockstepSequenceNearMax
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a }
+            exp_annotations:
+              summary: '2 sequences in a have used 90 % of their maximum'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepsequencenearmax
+
+  - name: LockstepSequenceWaiting follows the leader's view
+    interval: 30s
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
+      - { series: 'lockstep_sequences_waiting{job="a", instance="n1"}', values: '0 0 2x28' }
+      - { series: 'lockstep_sequences_waiting{job="a", instance="n2"}', values: '9x30' }
+    alert_rule_test:
+      - { eval_time: 90s, alertname: LockstepSequenceWaiting }
+      - eval_time: 3m
+        alertname: LockstepSequenceWaiting
+        exp_alerts:
+          - exp_labels: { severity: critical, job: a }
+            exp_annotations:
+              summary: '2 sequences in a refuse ids until their next id is set'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepsequencewaiting
+
   - name: LockstepJobLate follows the leader's view
     interval: 30s
     input_series:

@@ -55,6 +55,9 @@ class Ids:
 
     next = on_thread(_ids.Ids.next)
     reserve = on_thread(_ids.Ids.reserve)
+    set = on_thread(_ids.Ids.set)
+    sequence = on_thread(_ids.Ids.sequence)
+    sequences = on_thread(_ids.Ids.sequences)
 
     def generator(self, sequence: str, *, block_size: int = 1000) -> IdGenerator:
         """Returns a generator that takes 1 to 1,000,000 ids at once. It sends no request yet."""

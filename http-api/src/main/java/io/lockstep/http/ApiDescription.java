@@ -35,6 +35,7 @@ public final class ApiDescription {
           "tree",
           "tree-import",
           "sequences",
+          "sequence-state",
           "lists",
           "watches",
           "cluster",

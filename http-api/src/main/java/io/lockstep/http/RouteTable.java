@@ -261,8 +261,11 @@ final class RouteTable {
     var once = new OnceResource(coordinator, mutations, reads);
     var workerIds = new WorkerIdsResource(coordinator, mutations);
     var fences = new FencesResource(mutations, reads);
+    var ids = new IdsResource(mutations, reads);
     add("GET /v1/ids", JSON, list(ObjectKind.SEQUENCE, PrimitiveLists::sequences));
-    add("POST /v1/ids/{name}:next", JSON, new IdsResource(mutations)::serve);
+    add("GET /v1/ids/{name}", JSON, ids::show);
+    add("POST /v1/ids/{name}:next", JSON, ids::next);
+    add("POST /v1/ids/{name}:set", JSON, ids::set);
     add("GET /v1/latches", JSON, list(ObjectKind.LATCH, PrimitiveLists::latches));
     add("GET /v1/latches/{name}", JSON, latches::show);
     add("POST /v1/latches/{name}:arrive", JSON, latches::arrive);

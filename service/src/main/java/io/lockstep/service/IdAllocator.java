@@ -49,7 +49,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * waiting requests.
  */
 final class IdAllocator {
-  /** How many ids an entry reserves in addition to those already requested. */
+  /** How many ids an entry reserves in addition to those already requested, at most. */
   static final long BLOCK_IDS = 1_000;
 
   /** How far ahead of the wall clock stamps are reserved. */
@@ -126,7 +126,7 @@ final class IdAllocator {
       if (block.suffices(next.take(), stampMin)) {
         block.waiting().remove();
         allocated(next, block.take(next.take(), stampMin), block.since());
-      } else if (needsOwnEntry(next)) {
+      } else if (needsOwnEntry(next) || passesMax(block, next.take())) {
         block.waiting().remove();
         takeThroughLog(next, stampMin);
       } else {
@@ -144,6 +144,11 @@ final class IdAllocator {
     return view.usage().quotas().get(QuotaSubject.user(request.request().author())) != null
         && (request.take().count() > BLOCK_IDS / 10
             || view.sequence(request.take().name()).since() == 0);
+  }
+
+  /** Whether no reservation can serve a request. The state machine then gives the reason. */
+  private boolean passesMax(IdBlock block, TakeIds take) {
+    return take.count() > block.left() + parts.views().get().sequence(take.name()).left();
   }
 
   private void takeThroughLog(IdRequest request, long stampMin) {
@@ -184,13 +189,16 @@ final class IdAllocator {
     }
     long missing = block.missingIds();
     long stampsUntil = block.stampsNeededUntil(stampMin);
-    long ahead = AHEAD_MILLIS << Sequence.STAMP_COUNT_BITS;
+    // Near a maximum, a change of the leader must not lose the remaining ids.
+    long spare = Math.min(BLOCK_IDS, parts.views().get().sequence(name).left() / 100);
+    // Stamps that are ahead of the clock must not get further ahead with each leader.
+    long stampsAhead =
+        Math.max(
+            stampMin + (AHEAD_MILLIS << Sequence.STAMP_COUNT_BITS),
+            stampsUntil + (1L << Sequence.STAMP_COUNT_BITS));
     ReserveIds reserve =
         new ReserveIds(
-            name,
-            missing == 0 ? 0 : missing + BLOCK_IDS,
-            owner,
-            stampsUntil == 0 ? 0 : stampsUntil + ahead);
+            name, missing == 0 ? 0 : missing + spare, owner, stampsUntil == 0 ? 0 : stampsAhead);
     Request request = new Request(principal, null, reserve);
     gate.propose(
         RequestCodec.encode(request),

@@ -40,8 +40,13 @@ final class IdBlock {
    * not count.
    */
   boolean suffices(TakeIds take, long stampMin) {
-    return end - next >= take.count()
+    return left() >= take.count()
         && (!take.stamped() || stampEnd - Math.max(stampNext, stampMin) >= take.count());
+  }
+
+  /** How many ids the block still has. */
+  long left() {
+    return end - next;
   }
 
   /** Allocates ids. Called only if {@link #suffices} is true. */
@@ -62,7 +67,7 @@ final class IdBlock {
     for (IdRequest request : waiting) {
       wanted += request.take().count();
     }
-    return Math.max(0, wanted - (end - next));
+    return Math.max(0, wanted - left());
   }
 
   /**

@@ -7,9 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.TakeIds;
+import io.lockstep.kv.command.Failure.IdsExhausted;
 import io.lockstep.kv.command.Failure.KeyLengthInvalid;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestPriority;
@@ -86,6 +90,22 @@ class IdAllocatorTest {
     confirmReads();
     assertEquals(new IdsTaken(2, 5_001, 0), ids(batch), "the rest of the first block is used");
     assertEquals(5_002, ids(next).first());
+  }
+
+  @Test
+  void requestBeyondTheMaximumDoesNotFailThoseBehindIt() {
+    node.applyElsewhere(new RaiseLevel(Level.TENTH));
+    node.applyElsewhere(new SetSequence(NAME, 0, 10));
+    Answers first = request(4);
+    Answers large = request(7);
+    Answers small = request(6);
+    node.commit();
+    node.commit();
+    node.commit();
+    confirmReads();
+    assertEquals(new IdsTaken(1, 4, 0), ids(first));
+    assertEquals(new IdsExhausted(), large.applied().result());
+    assertEquals(new IdsTaken(5, 10, 0), ids(small));
   }
 
   @Test

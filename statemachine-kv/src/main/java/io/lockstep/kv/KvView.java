@@ -40,6 +40,7 @@ import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.Latch;
 import io.lockstep.kv.primitive.OncePeriods;
+import io.lockstep.kv.primitive.SequenceCounts;
 import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.snapshot.EpochOffset;
@@ -354,6 +355,15 @@ public final class KvView {
   /** The state of a sequence, including the ids reserved so far. */
   public Sequence sequence(Bytes name) {
     return state.sequencesAndFences().sequence(name);
+  }
+
+  /** Whether the sequence has been used or set. */
+  public boolean hasSequence(Bytes name) {
+    return state.sequencesAndFences().hasSequence(name);
+  }
+
+  public SequenceCounts sequenceCounts() {
+    return state.sequencesAndFences().counts();
   }
 
   /** The highest token that a fence has accepted; 0 for none. */

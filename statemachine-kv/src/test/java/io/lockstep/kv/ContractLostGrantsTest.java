@@ -140,7 +140,8 @@ class ContractLostGrantsTest {
     PeriodClaimed claim =
         cluster.apply(PeriodClaimed.class, new ClaimOnce(b("nightly"), b("1"), 60_000, 1));
     lease = claim.lease();
-    State recovered = NewEpoch.begin(state(), 0, claim.token() - 1);
+    State recovered =
+        NewEpoch.begin(state(), TestMachine.restoreMillis(state()), 0, claim.token() - 1);
     assertEquals(
         List.of(new LostGrant(ObjectKind.ONCE, b("nightly"), claim.token())),
         recovered.leases().require(lease).lost().grants());

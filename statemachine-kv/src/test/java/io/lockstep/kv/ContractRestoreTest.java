@@ -73,8 +73,9 @@ import org.junit.jupiter.api.Test;
 
 /** Contract (Restore). */
 class ContractRestoreTest {
-  private static final long EPOCH_SIZE = 1L << 40;
-  private static final long ID_EPOCH_SIZE = 1L << 48;
+  private static final long BLOCK = 1L << 40;
+  private static final long NOW = 1_800_000_000_000L;
+  private static final long DAY = 86_400_000;
 
   private final TestMachine oldCluster = new TestMachine();
 
@@ -104,73 +105,133 @@ class ContractRestoreTest {
         0);
   }
 
-  /** The new revision is a multiple of 2^40, and at least 2^40 ahead. */
+  private static long take(TestMachine cluster, String name) {
+    return cluster.apply(IdsTaken.class, new TakeIds(b(name), 1, false)).first();
+  }
+
   @Test
-  void restoredClusterStartsAtLeastOneEpochAhead() {
+  void revisionsBeginAtTheMicrosecondOfTheRestore() {
     oldCluster.apply(put("a", "x"));
-    assertEquals(2 * EPOCH_SIZE, oldCluster.restored(0).revision());
-    assertEquals(4 * EPOCH_SIZE, oldCluster.restored(0).restored(0).revision());
-    assertEquals(2 * EPOCH_SIZE, NewEpoch.begin(stateAt(EPOCH_SIZE - 1, 1), 0).revision());
-    assertEquals(3 * EPOCH_SIZE, NewEpoch.begin(stateAt(EPOCH_SIZE, 1), 0).revision());
+    TestMachine first = oldCluster.restoredAt(NOW, 0);
+    assertEquals(NOW * 1_000 + 1, first.revision());
+    first.apply(put("a", "y"));
+    assertEquals((NOW + 5) * 1_000 + 3, first.restoredAt(NOW + 5, 0).revision());
   }
 
   @Test
   void eachRestoreBeginsAGreaterEpoch() {
     assertEquals(0, oldCluster.view().epoch());
-    TestMachine first = oldCluster.restored(0);
-    first.apply(new AdvanceFence(b("s3"), 9 * EPOCH_SIZE));
-    assertEquals(2, first.view().epoch());
-    assertEquals(4, first.restored(0).view().epoch());
-    assertEquals(4, oldCluster.restored(first.revision()).view().epoch());
+    TestMachine first = oldCluster.restoredAt(NOW, 0);
+    long epoch = first.view().epoch();
+    first.apply(new AdvanceFence(b("s3"), 1L << 52));
+    assertEquals(epoch, first.view().epoch());
+    assertTrue(epoch > 0);
+    assertTrue(first.restoredAt(NOW + 1, 0).view().epoch() > epoch);
+    assertTrue(oldCluster.restoredAt(NOW + 1, 0).view().epoch() > epoch);
   }
 
-  /** One backup is restored twice, the second time with {@code --above}. */
   @Test
-  void secondRestoreStartsAboveTheFirst() {
-    oldCluster.apply(new TakeIds(b("order"), 5, false));
-    TestMachine first = oldCluster.restored(0);
+  void restoreOfTheSameBackupOneMillisecondLaterStartsAboveTheFirst() {
+    take(oldCluster, "order");
+    TestMachine first = oldCluster.restoredAt(NOW, 0);
     first.apply(put("a", "x"));
-    long knownId = first.apply(IdsTaken.class, new TakeIds(b("order"), 7, false)).last();
-    long newId = first.apply(IdsTaken.class, new TakeIds(b("new"), 7, false)).last();
-    TestMachine second = oldCluster.restored(first.revision());
-    assertEquals(4 * EPOCH_SIZE, second.revision());
-    assertTrue(second.apply(IdsTaken.class, new TakeIds(b("order"), 1, false)).first() > knownId);
-    assertTrue(second.apply(IdsTaken.class, new TakeIds(b("new"), 1, false)).first() > newId);
-    assertTrue(second.lease(1_000).index() > first.lease(1_000).index());
+    long knownId = first.apply(IdsTaken.class, new TakeIds(b("order"), 256_000, false)).last();
+    long newId = take(first, "new");
+    TestMachine second = oldCluster.restoredAt(NOW + 1, 0);
+    assertTrue(second.revision() > first.revision());
+    assertTrue(take(second, "order") > knownId);
+    assertTrue(take(second, "new") > newId);
+  }
+
+  @Test
+  void restoreOfAnOldBackupStartsAboveAChainOfRestores() {
+    TestMachine last = oldCluster;
+    for (int second = 0; second < 5; second++) {
+      last = last.restoredAt(NOW + second * 1_000, 0);
+      take(last, "order");
+    }
+    long id = take(last, "order");
+    TestMachine again = oldCluster.restoredAt(NOW + 5_000, 0);
+    assertTrue(again.revision() > last.revision());
+    assertTrue(take(again, "order") > id);
+  }
+
+  /** Releases up to 0.9 began at the second multiple of 2^40 after the state. */
+  @Test
+  void revisionAheadOfTheClockStillRisesWithEachRestore() {
+    State raised = stateAt(1L << 52, 1);
+    long first = NewEpoch.begin(raised, NOW, 0).revision();
+    assertTrue(first > (1L << 52) + 3 * BLOCK);
+    assertEquals(first + 1_000, NewEpoch.begin(raised, NOW + 1, 0).revision());
+  }
+
+  @Test
+  void aboveRaisesTheStartOnlyIfItIsAheadOfTheClock() {
+    TestMachine ahead = oldCluster.restoredAt(NOW + 400 * DAY, 0);
+    long id = take(ahead, "order");
+    TestMachine second = oldCluster.restoredAt(NOW, ahead.revision());
+    assertTrue(second.revision() > ahead.revision() + BLOCK);
+    assertTrue(take(second, "order") > id);
+    assertTrue(second.lease(1_000).index() > ahead.lease(1_000).index());
+    assertEquals(NOW * 1_000 + 1, oldCluster.restoredAt(NOW, (NOW - 1) * 1_000).revision());
+  }
+
+  @Test
+  void clockThatIsNotPastTheStateIsRefused() {
+    TestMachine cluster = TestMachine.newest();
+    cluster.leaderWallMillis = NOW;
+    cluster.apply(put("a", "x"));
+    State state = ((KvSnapshot) cluster.machine.snapshot()).state();
     assertEquals(
-        2 * EPOCH_SIZE, oldCluster.restored(1).revision(), "a lower revision changes nothing");
+        "the clock of this machine shows 2027-01-14T08:00:00Z, but the data is from"
+            + " 2027-01-15T08:00:00Z or later. Tokens and ids could repeat: set the clock past that"
+            + " time, and try again",
+        NewEpoch.refusal(state, NOW - DAY, 0));
+    assertNotNull(NewEpoch.refusal(state, NOW, 0));
+    assertNull(NewEpoch.refusal(state, NOW + 1, 0));
   }
 
   @Test
   void epochBeyondTheLastRevisionIsRefused() {
-    assertNull(NewEpoch.refusal(stateAt((1L << 53) - 3 * EPOCH_SIZE - 1, 1), 0));
-    assertNotNull(NewEpoch.refusal(stateAt((1L << 53) - 2 * EPOCH_SIZE, 1), 0));
-    assertNotNull(NewEpoch.refusal(stateAt(1, (1L << 53) - 2 * EPOCH_SIZE), 0));
-    assertNotNull(NewEpoch.refusal(stateAt(1, 1), (1L << 53) - 2 * EPOCH_SIZE));
-    assertNotNull(NewEpoch.refusal(stateAt(1, 1), 1L << 53));
-    assertNotNull(NewEpoch.refusal(stateAt(1, 1), -1));
+    assertNull(NewEpoch.refusal(stateAt(1, 1), NOW + 200 * 365 * DAY, 0));
+    assertNotNull(NewEpoch.refusal(stateAt(1, 1), NOW + 230 * 365 * DAY, 0));
+    assertNotNull(NewEpoch.refusal(stateAt(1, 1), Long.MAX_VALUE, 0));
+    assertNotNull(NewEpoch.refusal(stateAt((1L << 53) - 2 * BLOCK, 1), NOW, 0));
+    assertNotNull(NewEpoch.refusal(stateAt(1, (1L << 53) - 2 * BLOCK), NOW, 0));
+    assertNotNull(NewEpoch.refusal(stateAt(1, 1), NOW, (1L << 53) - 2 * BLOCK));
+    assertNotNull(NewEpoch.refusal(stateAt(1, 1), NOW, 1L << 53));
+    assertNotNull(NewEpoch.refusal(stateAt(1, 1), NOW, -1));
   }
 
-  /** Sequences continue at a multiple of 2^48, even if the backup does not contain them. */
+  /** This includes sequences that the backup does not contain. */
   @Test
   void sequencesContinueAboveAllEarlierIds() {
     IdsReserved block =
-        oldCluster.apply(
-            IdsReserved.class, new ReserveIds(b("order"), 1_000, -7, ID_EPOCH_SIZE + 5));
-    TestMachine cluster = oldCluster.restored(0);
-    Sequence sequence = cluster.view().sequence(b("order"));
-    assertEquals(2 * ID_EPOCH_SIZE, sequence.next());
-    assertEquals(3 * ID_EPOCH_SIZE, sequence.stampEnd());
+        oldCluster.apply(IdsReserved.class, new ReserveIds(b("order"), 1_000, -7, 0));
+    TestMachine cluster = oldCluster.restoredAt(NOW, 0);
     IdsTaken outdated =
         cluster.apply(
             IdsTaken.class, new TakeIds(b("order"), 1, false, block.since(), block.first(), 0));
-    assertEquals(2 * ID_EPOCH_SIZE, outdated.first(), "a block of the old cluster is invalid");
-    IdsReserved otherBlock =
-        cluster.apply(IdsReserved.class, new ReserveIds(b("other"), 10, -7, 0));
-    assertEquals(2 * ID_EPOCH_SIZE, otherBlock.first());
-    TestMachine restoredTwice = cluster.restored(0);
-    assertEquals(4 * ID_EPOCH_SIZE, restoredTwice.view().sequence(b("other")).next());
-    assertEquals(4 * ID_EPOCH_SIZE, restoredTwice.view().sequence(b("unknown")).next());
+    assertEquals(NOW * 256_000, outdated.first(), "a block of the old cluster is invalid");
+    assertEquals(NOW * 256_000, take(cluster, "other"));
+  }
+
+  @Test
+  void stampsContinueNearTheClockAndAboveEarlierOnes() {
+    TestMachine cluster = TestMachine.newest();
+    cluster.leaderWallMillis = NOW;
+    cluster.apply(new ReserveIds(b("order"), 1, 1, (NOW + 3_000) << Sequence.STAMP_COUNT_BITS));
+    cluster.apply(new ReserveIds(b("ahead"), 1, 1, (NOW + DAY) << Sequence.STAMP_COUNT_BITS));
+    TestMachine restored = cluster.restoredAt(NOW + 1_000, 0);
+    assertEquals(NOW + 11_000, firstStampMillis(restored, "order"));
+    assertEquals(NOW + 11_000, firstStampMillis(restored, "unknown"));
+    assertEquals(NOW + DAY + 1_000, firstStampMillis(restored, "ahead"));
+    assertEquals(NOW + DAY + 10_000, firstStampMillis(restored.restoredAt(NOW + DAY, 0), "order"));
+  }
+
+  private static long firstStampMillis(TestMachine cluster, String name) {
+    IdsTaken ids = cluster.apply(IdsTaken.class, new TakeIds(b(name), 1, true));
+    return ids.stampFirst() >> Sequence.STAMP_COUNT_BITS;
   }
 
   @Test
@@ -308,7 +369,7 @@ class ContractRestoreTest {
     cluster.apply(PeriodFinished.class, new FinishOnce(b("nightly"), running.token()));
     long next =
         cluster.apply(PeriodClaimed.class, new ClaimOnce(b("nightly"), b("3"), 60_000, 4)).token();
-    assertTrue(next > 2 * EPOCH_SIZE);
+    assertTrue(next > cluster.view().epoch());
   }
 
   /**
@@ -328,7 +389,8 @@ class ContractRestoreTest {
     assertInstanceOf(Added.class, cluster.submit("add", add).result());
     assertEquals("5", cluster.value("hits"));
     assertEquals(
-        new LeaseEnded(granted.lease(), 2 * EPOCH_SIZE), cluster.submit("lock", acquire).result());
+        new LeaseEnded(granted.lease(), cluster.view().epoch()),
+        cluster.submit("lock", acquire).result());
     assertInstanceOf(TicketEnded.class, cluster.submit("lock of a lease", byLease).result());
   }
 
@@ -364,18 +426,20 @@ class ContractRestoreTest {
     oldCluster.apply(put("committed", "2"));
     oldCluster.apply(put("new", "1"));
     State before = ((KvSnapshot) oldCluster.machine.snapshot()).state();
-    State after = NewEpoch.begin(before, 0, committed);
+    State after = NewEpoch.begin(before, NOW, 0, committed);
     assertEquals(
-        new KeyMeta(committed, 2 * EPOCH_SIZE, 2, null), after.keys().get(b("committed")).meta());
+        new KeyMeta(committed, after.revision(), 2, null), after.keys().get(b("committed")).meta());
     assertEquals(
-        new KeyMeta(2 * EPOCH_SIZE, 2 * EPOCH_SIZE, 1, null), after.keys().get(b("new")).meta());
-    assertEquals(before.keys(), NewEpoch.begin(before, 0, oldCluster.revision()).keys());
+        new KeyMeta(after.revision(), after.revision(), 1, null),
+        after.keys().get(b("new")).meta());
+    assertEquals(before.keys(), NewEpoch.begin(before, NOW, 0, oldCluster.revision()).keys());
     oldCluster.apply(new ClaimOnce(b("nightly"), b("1"), 60_000, 1));
     State claimed = ((KvSnapshot) oldCluster.machine.snapshot()).state();
     assertEquals(
-        1, NewEpoch.begin(claimed, 0, oldCluster.revision()).latchesAndPeriods().onceCount());
+        1, NewEpoch.begin(claimed, NOW, 0, oldCluster.revision()).latchesAndPeriods().onceCount());
     assertEquals(
-        0, NewEpoch.begin(claimed, 0, oldCluster.revision() - 1).latchesAndPeriods().onceCount());
+        0,
+        NewEpoch.begin(claimed, NOW, 0, oldCluster.revision() - 1).latchesAndPeriods().onceCount());
   }
 
   @Test

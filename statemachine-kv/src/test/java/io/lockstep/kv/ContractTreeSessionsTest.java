@@ -177,7 +177,8 @@ class ContractTreeSessionsTest {
     long committed = cluster.revision();
     client.apply(setData("/p", 1));
 
-    State state = NewEpoch.begin(((KvSnapshot) cluster.machine.snapshot()).state(), 0, committed);
+    State before = ((KvSnapshot) cluster.machine.snapshot()).state();
+    State state = NewEpoch.begin(before, TestMachine.restoreMillis(before), 0, committed);
 
     assertEquals(committed, state.tree().node("/p").czxid());
     assertEquals(state.revision(), state.tree().node("/p").stat().mzxid());

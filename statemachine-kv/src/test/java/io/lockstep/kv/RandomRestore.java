@@ -39,7 +39,8 @@ final class RandomRestore {
 
   static void check(KvStateMachine machine, long above, CommandGenerator generator) {
     State before = ((KvSnapshot) machine.snapshot()).state();
-    RandomRestore restore = new RandomRestore(before, NewEpoch.begin(before, above));
+    RandomRestore restore =
+        new RandomRestore(before, NewEpoch.begin(before, TestMachine.restoreMillis(before), above));
     restore.checkNumbers(above);
     restore.checkContents();
     restore.checkGroups();
@@ -48,9 +49,7 @@ final class RandomRestore {
 
   private void checkNumbers(long above) {
     long first = after.revision();
-    assertEquals(0, first % EPOCH_SIZE);
-    assertTrue(
-        first - Math.max(before.revision(), above) > EPOCH_SIZE, "more than one epoch is skipped");
+    assertTrue(first - Math.max(before.revision(), above) >= 60_000_000, "a minute is skipped");
     assertEquals(first - 1, after.log().compacted());
     assertTrue(after.appliedIndex() - before.appliedIndex() > EPOCH_SIZE);
     assertEquals(before.clusterTimeMillis(), after.clusterTimeMillis());
@@ -62,6 +61,8 @@ final class RandomRestore {
       Sequence restored = after.sequencesAndFences().sequence(next.key());
       assertTrue(isFarAbove(next.value().next(), restored.next()), "ids");
       assertTrue(isFarAbove(next.value().stampEnd(), restored.stampEnd()), "stamps");
+      assertEquals(next.value().max(), restored.max());
+      assertEquals(next.value().next(), restored.backupNext());
     }
     var fences = after.sequencesAndFences().fences();
     for (var next = fences.next(); next != null; next = fences.next()) {
@@ -71,7 +72,7 @@ final class RandomRestore {
   }
 
   private static boolean isFarAbove(long number, long restored) {
-    return restored - number > 1L << 48 || restored == Sequence.END;
+    return restored - number >= 10_000L << Sequence.STAMP_COUNT_BITS || restored == Sequence.END;
   }
 
   private void checkContents() {

@@ -159,6 +159,9 @@ class RandomRunTest {
       if (subtype == Failure.TooManyGroups.class || subtype == Failure.TooManyWorkers.class) {
         continue; // They need a thousand joins or more.
       }
+      if (subtype == Failure.SequenceWaiting.class) {
+        continue; // It needs a restore: see ContractSequencesTest.
+      }
       if (subtype == Failure.NotDue.class) {
         continue; // Only a request with a schedule gets it: see ScheduledJobsTest.
       }

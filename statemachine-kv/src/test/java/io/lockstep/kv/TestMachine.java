@@ -37,8 +37,10 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LeaseGranted;
 import io.lockstep.kv.command.Result.LockGranted;
 import io.lockstep.kv.command.Result.Renewed;
+import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.snapshot.Chunks;
+import io.lockstep.kv.snapshot.EpochOffset;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.snapshot.NewEpoch;
 import io.lockstep.kv.watch.Event;
@@ -93,13 +95,26 @@ public final class TestMachine {
   }
 
   /**
-   * Returns a new cluster that was restored from a backup of this one.
+   * Returns a new cluster that was restored from a backup of this one, a minute later.
    *
    * @param above a revision that the new cluster must start above; 0 for none
    */
   public TestMachine restored(long above) {
     State before = ((KvSnapshot) machine.snapshot()).state();
-    KvSnapshot newEpoch = new KvSnapshot(NewEpoch.begin(before, above));
+    return restoredAt(restoreMillis(before), above);
+  }
+
+  /** A wall-clock time at which {@code state} can be restored, also after an earlier restore. */
+  static long restoreMillis(State state) {
+    long lastRestore =
+        state.sequencesAndFences().firstValues().stamp() >> Sequence.STAMP_COUNT_BITS;
+    return Math.max(EpochOffset.savedMillis(state), lastRestore) + 60_000;
+  }
+
+  /** As {@link #restored}, on a machine whose clock shows {@code wallMillis}. */
+  public TestMachine restoredAt(long wallMillis, long above) {
+    State before = ((KvSnapshot) machine.snapshot()).state();
+    KvSnapshot newEpoch = new KvSnapshot(NewEpoch.begin(before, wallMillis, above));
     KvStateMachine restored = Chunks.restored(Chunks.of(newEpoch));
     assertEquals(newEpoch.state().digest(), restored.view().stateHash());
     return new TestMachine(restored);

@@ -41,6 +41,7 @@ import io.lockstep.cli.data.PutCommand;
 import io.lockstep.cli.data.ReleaseCommand;
 import io.lockstep.cli.data.RevertCommand;
 import io.lockstep.cli.data.SemaphoresCommand;
+import io.lockstep.cli.data.SequenceCommands;
 import io.lockstep.cli.data.ShardCommands;
 import io.lockstep.cli.data.ShardDrainCommand;
 import io.lockstep.cli.data.ShardHistoryCommand;
@@ -141,8 +142,11 @@ final class Commands {
           command("lease show", LeaseShowCommand.class),
           command("lease renew", LeaseRenewCommand.class),
           command("lease revoke", LeaseRevokeCommand.class),
-          group("id", "Get unique ids."),
+          group("id", "Get unique ids, and manage their sequences."),
           command("id next", NextIdCommand.class),
+          command("id set", SequenceCommands.Set.class),
+          command("id get", SequenceCommands.Get.class),
+          command("id list", SequenceCommands.ListAll.class),
 
           // Administration
           command("status", StatusCommand.class),

@@ -2,6 +2,8 @@ package io.lockstep.client;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Unique ids from sequences, and worker ids for generators that work without the cluster. */
 public interface Ids {
@@ -50,6 +52,35 @@ public interface Ids {
    * @throws LockstepException with the code {@code pool-exhausted} if no number is free
    */
   SnowflakeGenerator snowflake(String pool, SnowflakeLayout layout, Duration ttl);
+
+  /**
+   * Raises a sequence, so that no later id is below {@code next}. A sequence that is already past
+   * it keeps its position, so the call is safe to repeat. It needs the permission {@code admin}.
+   *
+   * <p>Between a restore and the first id, the call lowers the sequence to {@code next}, unless
+   * that is below {@link SequenceInfo#backupNext}. So give only an id above all that are in use.
+   *
+   * @throws LockstepException with the code {@code sequence-bound} if {@code next} is above the
+   *     maximum, or too low for a waiting sequence
+   */
+  SequenceInfo set(String sequence, long next);
+
+  /** Does {@link #set(String, long)} and {@link #setMax} in one step. */
+  SequenceInfo set(String sequence, long next, long max);
+
+  /**
+   * Sets the greatest id. After that id, {@link #next} throws with the code {@code ids-exhausted}.
+   * {@link Long#MAX_VALUE} removes the maximum.
+   *
+   * @throws LockstepException with the code {@code sequence-bound} if a greater id is reserved
+   */
+  SequenceInfo setMax(String sequence, long max);
+
+  /** Reads a sequence without taking an id. Empty if it was never used or set. */
+  Optional<SequenceInfo> sequence(String name);
+
+  /** Lists the sequences whose names begin with {@code prefix}. Reads further pages on demand. */
+  Stream<SequenceInfo> sequences(String prefix);
 
   /**
    * Leases a free number below 2<sup>bits</sup>. The client renews its lease until you close it.

@@ -23,6 +23,7 @@ import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.SetQuota;
+import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.Undo;
 import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.Quota;
@@ -55,6 +56,7 @@ public final class AuditChanges {
       case ChangeAccess access -> json -> writeAccess(json, access.change(), withLists).end();
       case SetLimits set -> json -> writeLimits(json, set);
       case SetQuota(Quota quota) -> json -> writeQuota(json, quota);
+      case SetSequence set -> json -> writeSequence(json, set);
       case Compact(long revision, _) -> change("compact", "revision", revision);
       case EtcdCompact(long revision) -> change("compact", "revision", revision);
       case Revert revert -> change("revert", "revision", revert.toRevision());
@@ -94,6 +96,17 @@ public final class AuditChanges {
     json.name("limits").begin();
     quota.limits().forEach((limit, value) -> json.field(limit.text(), value));
     json.end().end();
+  }
+
+  private static void writeSequence(JsonWriter json, SetSequence set) {
+    begin(json, "set_sequence");
+    if (set.next() > 0) {
+      json.field("next", Long.toString(set.next()));
+    }
+    if (set.max() > 0) {
+      json.field("max", Long.toString(set.max()));
+    }
+    json.end();
   }
 
   private static void writeDrain(JsonWriter json, DrainWorkers drain, boolean withLists) {

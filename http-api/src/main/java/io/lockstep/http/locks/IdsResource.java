@@ -1,29 +1,117 @@
 package io.lockstep.http.locks;
 
+import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Sequence;
+import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
 
-/**
- * {@code POST /v1/ids/{name}:next}: allocates ids from a sequence and returns them as decimal
- * strings.
- */
+/** Allocates the ids of a sequence, and reads and sets its state. Ids are decimal strings. */
 public final class IdsResource {
   private final Mutations mutations;
+  private final Reads reads;
 
-  public IdsResource(Mutations mutations) {
+  public IdsResource(Mutations mutations, Reads reads) {
     this.mutations = mutations;
+    this.reads = reads;
   }
 
-  public void serve(Exchange exchange) {
+  /** {@code GET /v1/ids/{name}}. */
+  public void show(Exchange exchange) {
+    exchange.refuseBody();
+    Bytes name = Keys.nameOf(exchange);
+    Consistency consistency = Consistency.of(exchange.query());
+    exchange.query().finish();
+    reads.read(
+        exchange,
+        consistency,
+        new Need.OnName(ObjectKind.SEQUENCE, Verb.READ, name),
+        (x, view) -> {
+          if (view.hasSequence(name)) {
+            JsonWriter json = x.json().begin().key("name", name);
+            x.answer(200, view.revision(), write(json, view.sequence(name)).end());
+          } else {
+            x.problem(
+                Problem.of(
+                    ProblemCode.NAME_NOT_FOUND,
+                    "no sequence has this name: check the spelling, or take an id to create it"));
+          }
+        });
+  }
+
+  /** {@code POST /v1/ids/{name}:set}. */
+  public void set(Exchange exchange) {
+    Bytes name = Keys.nameOf(exchange);
+    exchange.query().finish();
+    exchange.body(
+        body -> {
+          JsonBody json = JsonBody.parse(body);
+          long next = id(json, "next", Sequence.NO_MAX);
+          // The greatest BIGINT is a valid maximum, although no sequence reaches it.
+          long max = Math.min(Sequence.NO_MAX, id(json, "max", Long.MAX_VALUE));
+          json.finish();
+          if (next == 0 && max == 0) {
+            throw JsonBody.bad("next", "is missing: send next, max or both");
+          }
+          mutations.submit(
+              exchange,
+              new Command.SetSequence(name, next, max),
+              json,
+              (x, applied, result) -> wasSet(x, name, applied, result));
+        });
+  }
+
+  /** The id in a field; 0 if the field is absent. */
+  private static long id(JsonBody json, String field, long max) {
+    if (!json.has(field)) {
+      return json.integer(field, 0);
+    }
+    long id = json.integer(field);
+    if (id < 1 || id > max) {
+      throw json.refuse(field, "must be from 1 to " + max);
+    }
+    return id;
+  }
+
+  private static void wasSet(
+      Exchange exchange, Bytes name, AppliedResult applied, Result.Success result) {
+    Result.SequenceSet set = Mutations.expect(Result.SequenceSet.class, result);
+    JsonWriter json = exchange.json().begin().key("name", name);
+    write(json, set.next(), set.max(), set.backupNext()).field("changed", set.changed());
+    exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());
+  }
+
+  /** Writes the fields that describe a sequence. */
+  static JsonWriter write(JsonWriter json, Sequence sequence) {
+    return write(json, sequence.next(), sequence.max(), sequence.backupNext());
+  }
+
+  private static JsonWriter write(JsonWriter json, long next, long max, long backupNext) {
+    json.field("reserved_below", Long.toString(next));
+    if (max != Sequence.NO_MAX) {
+      json.field("max", Long.toString(max));
+    }
+    return backupNext == 0
+        ? json.field("state", "active")
+        : json.field("state", next > max ? "waiting" : "leaped")
+            .field("backup_next", Long.toString(backupNext));
+  }
+
+  /** {@code POST /v1/ids/{name}:next}. */
+  public void next(Exchange exchange) {
     Bytes name = Keys.nameOf(exchange);
     Query query = exchange.query();
     long count = query.number("count", 1, Sequence.COUNT_MAX, 1);

@@ -30,8 +30,7 @@ public final class PrimitiveLists {
 
   public static void sequences(ListPage page) {
     page.write(
-        page.listings.sequences(page.from()),
-        sequence -> page.json.field("reserved_below", Long.toString(sequence.next())));
+        page.listings.sequences(page.from()), sequence -> IdsResource.write(page.json, sequence));
   }
 
   public static void onces(ListPage page) {

@@ -15,7 +15,16 @@ final class IdProblems {
       case Failure.IdsExhausted none ->
           Problem.of(
               ProblemCode.IDS_EXHAUSTED,
-              "the sequence has too few ids left: request fewer, or use another name");
+              "the sequence has too few ids left: request fewer, or raise its maximum with"
+                  + " 'lockstep id set'");
+      case Failure.SequenceWaiting(long backupNext, long max) ->
+          Problem.of(
+              ProblemCode.SEQUENCE_WAITING,
+              ("after a restore, this sequence cannot leap within its maximum %s: run 'lockstep id"
+                   + " set NAME --next ID' with the next unused id of your database, at least %s")
+                  .formatted(max, backupNext));
+      case Failure.SequenceBound beyond ->
+          Problem.of(ProblemCode.SEQUENCE_BOUND, adviceFor(beyond).formatted(beyond.bound()));
       case Failure.SizeDiffers(long given, long stored) ->
           Problem.of(
                   ProblemCode.LIMIT_DIFFERS,
@@ -56,6 +65,15 @@ final class IdProblems {
             .with("given", given)
             .with(new Problem.Member.Json("current", seen));
       }
+    };
+  }
+
+  private static String adviceFor(Failure.SequenceBound beyond) {
+    return switch (beyond.kind()) {
+      case NEXT_ABOVE_MAX -> "the next id is above the maximum %s: give a greater maximum with it";
+      case NEXT_BELOW_BACKUP ->
+          "the backup has reserved greater ids: give a next id of at least %s";
+      case MAX_BELOW_RESERVED -> "greater ids are already reserved: give a maximum of at least %s";
     };
   }
 

@@ -149,6 +149,16 @@ public enum ProblemCode {
       409,
       "Conditions false",
       "A condition of the transaction does not hold, and there is no \"else\". Nothing was done."),
+  SEQUENCE_WAITING(
+      409,
+      "Sequence waiting",
+      "After a restore, the sequence cannot leap within its maximum. It gives no ids until an"
+          + " administrator sets its next id."),
+  SEQUENCE_BOUND(
+      409,
+      "Sequence bound",
+      "The next id is above the maximum or below the backup's, or the maximum is below a reserved"
+          + " id. The sequence is unchanged."),
   LIMIT_DIFFERS(
       409,
       "Limit differs",
@@ -256,7 +266,9 @@ public enum ProblemCode {
   COUNTER_OVERFLOW(
       422, "Counter overflow", "The sum does not fit into 64 bits. The counter is unchanged."),
   IDS_EXHAUSTED(
-      422, "Ids exhausted", "The sequence has too few ids or timestamps left below 2^60."),
+      422,
+      "Ids exhausted",
+      "The sequence has too few ids left up to its maximum, or too few timestamps below 2^60."),
   DUPLICATE_KEY(
       422,
       "Key written twice",

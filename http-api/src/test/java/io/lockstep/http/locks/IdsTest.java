@@ -32,6 +32,7 @@ class IdsTest {
 
   static List<Row> rows() {
     String longest = "n".repeat(1024);
+    Row set = refused("POST", "/v1/ids/s:set", 400, "bad-field");
     Row advance = refused("POST", "/v1/fences/f:advance", 400, "bad-field");
     return List.of(
         success("POST", "/v1/ids/rows:next", 200),
@@ -49,7 +50,14 @@ class IdsTest {
         refused("POST", "/v1/ids/rows:next", 400, "unknown-field").body("{\"count\":2}"),
         refused("POST", "/v1/ids/rows:skip", 404, "unknown-verb"),
         refused("POST", "/v1/ids/rows", 404, "unknown-verb"),
-        refused("GET", "/v1/ids/rows", 405, "method-not-allowed"),
+        refused("DELETE", "/v1/ids/rows", 405, "method-not-allowed"),
+        refused("GET", "/v1/ids/never", 404, "name-not-found"),
+        set.body("{}"),
+        set.body("{\"next\":0}"),
+        set.body("{\"max\":\"-1\"}"),
+        set.body("{\"next\":\"1152921504606846976\"}"),
+        success("POST", "/v1/ids/bigint:set", 200).body("{\"max\":\"9223372036854775807\"}"),
+        refused("POST", "/v1/ids/s:set", 409, "sequence-bound").body("{\"next\":6,\"max\":5}"),
         refused("POST", "/v1/ids", 405, "method-not-allowed"),
         advance.body("{}"),
         advance.body("{\"token\":0}"),
@@ -95,6 +103,42 @@ class IdsTest {
   @MethodSource("rows")
   void requestReturnsItsStatus(Row row) throws Exception {
     row.check(LONE.http());
+  }
+
+  private static String nextOf(String sequence) throws Exception {
+    return LONE.http().post("/v1/ids/" + sequence + ":next", "").json().path("first").asText();
+  }
+
+  @Test
+  void raiseInsideTheLeadersBlockAppliesAndItsRepetitionLosesNoId() throws Exception {
+    assertEquals("1", nextOf("raised"));
+    JsonNode raised = LONE.http().post("/v1/ids/raised:set", "{\"next\":500}").json();
+    assertTrue(raised.get("changed").asBoolean());
+    assertEquals("1002", nextOf("raised"), "the block up to 1001 is dropped");
+    LONE.http().post("/v1/ids/raised:set", "{\"next\":\"5000000001\"}");
+    assertEquals("5000000001", nextOf("raised"));
+    JsonNode again = LONE.http().post("/v1/ids/raised:set", "{\"next\":\"5000000001\"}").json();
+    assertEquals("false", again.get("changed").asText());
+    assertEquals("5000000002", nextOf("raised"));
+  }
+
+  @Test
+  void sequenceGivesEachIdUpToItsMaximumAndThenRefuses() throws Exception {
+    LONE.http().post("/v1/ids/bounded:set", "{\"max\":300}");
+    assertEquals("1", nextOf("bounded"));
+    refused("POST", "/v1/ids/bounded:next?count=300", 422, "ids-exhausted").check(LONE.http());
+    JsonNode most = LONE.http().post("/v1/ids/bounded:next?count=298", "").json();
+    assertEquals("299", most.get("last").textValue());
+    assertEquals("300", nextOf("bounded"));
+    refused("POST", "/v1/ids/bounded:next", 422, "ids-exhausted").check(LONE.http());
+    JsonNode read = LONE.http().get("/v1/ids/bounded").json();
+    assertEquals(
+        "{'name':'bounded','reserved_below':'301','max':'300','state':'active'}",
+        read.toString().replace('"', '\''));
+    assertEquals(read, LONE.http().get("/v1/ids?prefix=bounded").json().at("/items/0"));
+    assertEquals(1, LONE.http().get("/v1/cluster").json().at("/state/sequences_near_max").asInt());
+    LONE.http().post("/v1/ids/bounded:set", "{\"max\":3000}");
+    assertEquals("301", nextOf("bounded"));
   }
 
   @Test

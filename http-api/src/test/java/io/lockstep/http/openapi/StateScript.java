@@ -427,8 +427,7 @@ final class StateScript {
   }
 
   private void sequences() throws IOException {
-    request(200, "POST", "/v1/ids/order:next?count=3", "");
-    request(200, "POST", "/v1/ids/order:next?format=hlc", "", "Idempotency-Key: ids-1");
+    new SequenceScript(contract, node).run();
     String lease = "/v1/worker-ids/snowflake:lease";
     request(404, "DELETE", "/v1/worker-ids/snowflake", "");
     Response leased = request(200, "POST", lease, "{\"bits\":1}");
@@ -569,6 +568,7 @@ final class StateScript {
             .formatted(orders.at("/workers/0/lease"), orders.at("/shards/0/token"));
     request(507, "POST", "/v1/shards/orders:give-back", report);
     request(507, "POST", "/v1/ids/more:next", "");
+    request(507, "POST", "/v1/ids/more:set", "{\"next\":\"5\"}");
     request(507, "POST", "/v1/worker-ids/more:lease", "{\"bits\":10}");
     request(200, "DELETE", "/v1/kv/for-ever", "");
   }

@@ -74,7 +74,8 @@ final class UndrivenCodes {
               "answers-full",
               (document, operation) -> operation.path().matches(".*:(pause|resume)"),
               "only at level 9: ContractFullAnswersTest"),
-          new Exemption("ids-exhausted", (document, operation) -> true, "2^60 ids"),
+          new Exemption(
+              "sequence-waiting", (document, operation) -> true, "a restore: RestoreNumbersIT"),
           new Exemption(
               "too-many-workers",
               (document, operation) -> true,

@@ -1,5 +1,7 @@
 package io.lockstep.ops.cli;
 
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.snapshot.EpochOffset;
 import io.lockstep.ops.config.DataFolder;
 import io.lockstep.ops.config.HeapAdvice;
 import io.lockstep.ops.config.NodeConfig.Journal;
@@ -64,9 +66,19 @@ final class NewClusterOptions {
     void create(RecoveredState origin, String source, @Nullable Path survivor)
         throws StartupException {
       DirectoryOwner owner = new DirectoryOwner(directory, survivor);
-      NewCluster made = make(origin.withoutTokensExpiredAt(System.currentTimeMillis()));
+      long wallMillis = System.currentTimeMillis();
+      NewCluster made = make(origin.withoutTokensExpiredAt(wallMillis), wallMillis);
       out.println(source);
       made.printResult(out, directory);
+      if (EpochOffset.isAheadOfClock(made.revision(), wallMillis)) {
+        out.println(
+            "warning: that revision was raised beyond the clock. To restore an older backup later,"
+                + " give --above with the greatest revision of this cluster");
+      }
+      made.printSequences(out);
+      if (origin.state().level() < Level.TENTH) {
+        out.println("the data is from an earlier version: 'id set' needs 'lockstep upgrade' first");
+      }
       owner.assign(out);
       HeapAdvice.forNode(origin.state().usedBytes(), origin.state().limits().quotaBytes())
           .ifPresent(out::println);
@@ -74,10 +86,10 @@ final class NewClusterOptions {
       NewCluster.printNextSteps(out, directory, id, page);
     }
 
-    private NewCluster make(RecoveredState origin) throws StartupException {
+    private NewCluster make(RecoveredState origin, long wallMillis) throws StartupException {
       UnfinishedDirectory unfinished = new UnfinishedDirectory(directory);
       try {
-        return NewCluster.make(directory, id, journal, origin, above);
+        return NewCluster.make(directory, id, journal, origin, wallMillis, above);
       } catch (OutOfMemoryError tooSmall) {
         try {
           unfinished.remove();

@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
       "",
       "The manual has all steps: docs/how-to/back-up-and-restore.md",
       "",
-      "Exit status: 0 done; 1 a majority runs; 2 wrong options; 3 the heap is too small;",
+      "Exit status: 0 done; 1 a majority runs; 2 wrong options or clock; 3 the heap is too small;",
       "71 a directory cannot be used."
     })
 public final class RecoverCommand implements Callable<Integer> {

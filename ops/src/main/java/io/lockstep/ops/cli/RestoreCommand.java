@@ -35,13 +35,13 @@ import picocli.CommandLine.Spec;
     resourceBundle = NewClusterOptions.TEXTS,
     description = {
       "Creates the data directory for the first node of a new cluster from a backup.",
-      "The cluster gets a new id. Its revisions, tokens and ids begin above those of the old",
-      "cluster. Start the node with only itself in --cluster. Start the other nodes with",
-      "empty directories and --join."
+      "The cluster gets a new id. Its revisions, tokens and ids follow from this machine's",
+      "clock, so they begin above those of the old cluster and of earlier restores. Start the",
+      "node with only itself in --cluster. Start the other nodes with empty directories and --join."
     },
     footer = {
       "",
-      "Exit status: 0 done; 2 wrong options; 3 the heap is too small; 71 the backup or the"
+      "Exit status: 0 done; 2 wrong options or clock; 3 the heap is too small; 71 the backup or the"
           + " directory cannot be used."
     })
 public final class RestoreCommand implements Callable<Integer> {

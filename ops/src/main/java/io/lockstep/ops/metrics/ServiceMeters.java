@@ -55,6 +55,16 @@ public final class ServiceMeters {
         "Time by which the history is shorter than history_age_max for lack of space",
         views,
         view -> view.historyShortfallMillis() / 1e3);
+    metrics.gauge(
+        "lockstep.sequences.near.max",
+        "Sequences that have reserved 90 % of their maximum",
+        views,
+        view -> view.sequenceCounts().nearMax());
+    metrics.gauge(
+        "lockstep.sequences.waiting",
+        "Sequences that refuse ids after a restore until their next id is set",
+        views,
+        view -> view.sequenceCounts().waiting());
     metrics.gauge("lockstep.leases", "Leases", figures, KvMetrics::leases);
     metrics.gauge("lockstep.locks.held", "Locks held", figures, KvMetrics::locksHeld);
     metrics.gauge("lockstep.lock.waiters", "Waiters for all locks", figures, KvMetrics::waiters);

@@ -99,13 +99,7 @@ public record BackupChoice(
     return null;
   }
 
-  private Chosen replacedBy(BackupCandidate successor, Chosen found, long above) {
-    if (above == 0) {
-      warnings.accept(
-          "a later cluster has no intact backup here, so the new cluster can repeat its revisions"
-              + " and tokens. Unless you gave --above with its greatest revision, restore again"
-              + " with that option");
-    }
+  private static Chosen replacedBy(BackupCandidate successor, Chosen found, long above) {
     RecoveredState old = found.backup;
     RecoveredState backup =
         new RecoveredState(

@@ -1,6 +1,9 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.http.request.Utf8;
 import io.lockstep.kv.apply.State;
+import io.lockstep.kv.primitive.SequenceCounts;
+import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.snapshot.NewEpoch;
 import io.lockstep.ops.config.ErrorMessage;
@@ -41,9 +44,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revision the first revision
  * @param index the log index of the restored state
+ * @param sequences the restored sequences
  */
-public record NewCluster(ClusterId cluster, long revision, long index) {
+public record NewCluster(
+    ClusterId cluster, long revision, long index, SequenceFenceTable sequences) {
   private static final int TERM_BITS = 20;
+  private static final int NAMED_SEQUENCES_MAX = 10;
 
   /**
    * Writes the data directory.
@@ -51,17 +57,23 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
    * @param directory missing or empty
    * @param origin the state to begin with. If it names no predecessor, the new cluster replaces the
    *     cluster to which {@code directory} belonged before, if any.
+   * @param wallMillis the present time, from which the revisions, tokens and ids follow
    * @param above the value of {@code --above}; the first revision of the new cluster is greater
    */
   public static NewCluster make(
-      Path directory, NodeId id, NodeConfig.Journal journal, RecoveredState origin, long above)
+      Path directory,
+      NodeId id,
+      NodeConfig.Journal journal,
+      RecoveredState origin,
+      long wallMillis,
+      long above)
       throws StartupException {
     State before = origin.state();
-    String refusal = NewEpoch.refusal(before, above);
+    String refusal = NewEpoch.refusal(before, wallMillis, above);
     if (refusal != null) {
       throw new StartupException(ExitCode.USAGE, refusal);
     }
-    State state = NewEpoch.begin(before, above, origin.committedRevision());
+    State state = NewEpoch.begin(before, wallMillis, above, origin.committedRevision());
     try {
       requireEmpty(directory);
       ClusterId replaced =
@@ -81,6 +93,32 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
   public void printResult(PrintWriter out, Path directory) {
     out.println(
         "created cluster " + cluster + " in " + directory + ", beginning at revision " + revision);
+  }
+
+  /** Prints what has happened to the sequences and counters. */
+  public void printSequences(PrintWriter out) {
+    SequenceCounts counts = sequences.counts();
+    out.println(
+        ("sequences: %s leaped, %s waiting. Those that leap, and all new ones, continue at %s or"
+                + " above. To undo a leap before the first id is taken, run 'lockstep id set NAME"
+                + " --next ID' with the next unused id of your database")
+            .formatted(counts.leaped(), counts.waiting(), sequences.firstValues().id()));
+    int named = 0;
+    var cursor = sequences.sequences();
+    for (var one = cursor.next(); one != null && named < NAMED_SEQUENCES_MAX; one = cursor.next()) {
+      if (one.value().isWaiting()) {
+        named++;
+        out.println(
+            ("the sequence '%s' cannot leap within its maximum %s. It refuses ids until that"
+                    + " command gives it a next id of at least %s")
+                .formatted(
+                    Utf8.printable(one.key().utf8()), one.value().max(), one.value().backupNext()));
+      }
+    }
+    if (named < counts.waiting()) {
+      out.println("'lockstep id list' will show the other waiting sequences");
+    }
+    out.println("counters are keys, and go back with them: a counter can repeat its values");
   }
 
   /**
@@ -153,7 +191,7 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
       TreeMap<NodeId, StorageId> members = new TreeMap<>();
       members.put(id, own.storage());
       directory.join(own.join(cluster, members));
-      return new NewCluster(cluster, state.revision(), last.index());
+      return new NewCluster(cluster, state.revision(), last.index(), state.sequencesAndFences());
     }
   }
 

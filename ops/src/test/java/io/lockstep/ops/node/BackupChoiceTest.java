@@ -212,13 +212,13 @@ class BackupChoiceTest {
   }
 
   @Test
-  void successorWithoutAnIntactBackupCausesAWarning() throws Exception {
+  void successorWithoutAnIntactBackupIsSkippedWithAWarning() throws Exception {
     Path old = backup(B, 1, "10:00");
     Path cut = backup(A, RESTORED_TERM, "11:00");
     Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), (int) Files.size(cut) - 1));
 
     assertEquals(old, choose(null, null));
-    assertTrue(warnings.getLast().contains("--above"), warnings::toString);
+    assertTrue(warnings.getLast().startsWith("skipped " + cut.getFileName()), warnings::toString);
   }
 
   @Test

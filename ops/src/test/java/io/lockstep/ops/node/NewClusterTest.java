@@ -46,11 +46,18 @@ import org.junit.jupiter.api.io.TempDir;
 class NewClusterTest {
   private static final NodeId N1 = new NodeId("n1");
 
+  private static final long NOW_MILLIS = 1_800_000_000_000L;
+
   @TempDir private Path place;
 
   private NewCluster make(Path directory, long above) throws StartupException {
     return NewCluster.make(
-        directory, N1, Journal.FILE, new RecoveredState(State.EMPTY, 7, 1, null), above);
+        directory,
+        N1,
+        Journal.FILE,
+        new RecoveredState(State.EMPTY, 7, 1, null),
+        NOW_MILLIS,
+        above);
   }
 
   @Test
@@ -66,10 +73,21 @@ class NewClusterTest {
   }
 
   @Test
+  void clockThatWasNeverSetIsRefused() {
+    RecoveredState origin = new RecoveredState(State.EMPTY, 7, 1, null);
+    Path data = place.resolve("n1");
+    StartupException refused =
+        assertThrows(
+            StartupException.class, () -> NewCluster.make(data, N1, Journal.FILE, origin, 0, 0));
+    assertTrue(refused.getMessage().contains("shows 1970-01-01T00:00:00Z"), refused.getMessage());
+    assertTrue(Files.notExists(data));
+  }
+
+  @Test
   void theNodeIsAloneAndItsLogContinuesAfterTheState() throws Exception {
     Path data = place.resolve("n1");
     NewCluster made = make(data, 0);
-    assertEquals(1L << 41, made.revision());
+    assertEquals(NOW_MILLIS * 1_000 + 1, made.revision());
     assertEquals(1L << 41, made.index());
     assertEquals(2, new EntryId(1, made.index()).epoch(), "peers compare epochs by the index");
     try (DataDirectory directory = reopened(data);
@@ -104,7 +122,7 @@ class NewClusterTest {
     NewCluster first = make(place.resolve("a"), 0);
     NewCluster second = make(place.resolve("b"), first.revision());
     assertNotEquals(first.cluster(), second.cluster());
-    assertEquals(first.revision() + (1L << 41), second.revision());
+    assertTrue(second.revision() > first.revision() + (1L << 40));
     StartupException again =
         assertThrows(StartupException.class, () -> make(place.resolve("a"), 0));
     assertEquals(ExitCode.DATA_REFUSED, again.exitCode());

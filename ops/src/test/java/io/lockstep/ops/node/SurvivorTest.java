@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.KvStateMachine;
 import io.lockstep.kv.apply.State;
+import io.lockstep.kv.snapshot.EpochOffset;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig.Journal;
@@ -101,7 +102,9 @@ class SurvivorTest {
     State all = ((KvSnapshot) machine.snapshot()).state();
     assertEquals(all.digest(), found.origin().state().digest());
     Path next = place.resolve("next");
-    NewCluster made = NewCluster.make(next, N2, Journal.FILE, found.origin(), 0);
+    NewCluster made =
+        NewCluster.make(
+            next, N2, Journal.FILE, found.origin(), EpochOffset.savedMillis(all) + 1, 0);
     Survivor again = Survivor.read(next, N2, false);
     assertEquals(0, again.uncertainEntries(), "a new cluster's directory is one, too");
     State begun = again.origin().state();

@@ -60,6 +60,7 @@ import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.SetQuota;
+import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
@@ -126,6 +127,7 @@ sealed interface Charge {
       case LockAcquire acquire -> new Ticket(acquire);
       case ReserveIds reserve -> new OnObject(ObjectKind.SEQUENCE, reserve.name());
       case TakeIds take -> new OnObject(ObjectKind.SEQUENCE, take.name());
+      case SetSequence set -> new OnObject(ObjectKind.SEQUENCE, set.name());
       case AdvanceFence advance -> new OnObject(ObjectKind.FENCE, advance.name());
       case LeaseWorkerId lease -> new OnObject(ObjectKind.WORKER, lease.name());
       case RemovePool remove -> new OnObject(ObjectKind.WORKER, remove.name());

@@ -53,6 +53,7 @@ import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
+import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
@@ -237,6 +238,7 @@ public final class Needs {
     switch (command) {
       case ReserveIds _ -> out.accept(new Need.OnlyNodes());
       case TakeIds take -> name(ObjectKind.SEQUENCE, Verb.WRITE, take.name());
+      case SetSequence set -> name(ObjectKind.SEQUENCE, Verb.ADMIN, set.name());
       case AdvanceFence advance -> name(ObjectKind.FENCE, Verb.WRITE, advance.name());
       case LeaseWorkerId lease -> name(ObjectKind.WORKER, Verb.WRITE, lease.name());
       case RemovePool remove -> name(ObjectKind.WORKER, Verb.ADMIN, remove.name());

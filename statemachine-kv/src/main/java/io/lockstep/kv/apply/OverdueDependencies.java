@@ -152,6 +152,7 @@ final class OverdueDependencies {
       case Command.LeaseGrant _,
           Command.ReserveIds _,
           Command.TakeIds _,
+          Command.SetSequence _,
           Command.AdvanceFence _,
           Command.ArriveLatch _,
           Command.RemoveLatch _,

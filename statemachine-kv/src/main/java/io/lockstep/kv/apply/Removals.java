@@ -59,6 +59,7 @@ import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.SetQuota;
+import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
@@ -120,7 +121,7 @@ public final class Removals {
       case Put _, Add _, Revert _, Undo _ -> false;
       case LeaseGrant _, NamedLeaseGrant _, Renew _ -> false;
       case LockAcquire _, RenewWithTtl _, ConfirmWaiter _, Proclaim _ -> false;
-      case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _ -> false;
+      case ReserveIds _, TakeIds _, SetSequence _, AdvanceFence _, LeaseWorkerId _ -> false;
       case ArriveLatch _, ClaimOnce _ -> false;
       case JoinGroup _, ResizeGroup _ -> false;
       case Command.ForgetJob forget -> state.jobs().get(forget.name()) != null;

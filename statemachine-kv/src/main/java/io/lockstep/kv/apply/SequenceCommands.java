@@ -5,16 +5,20 @@ import io.lockstep.kv.command.Command.LeaseWorkerId;
 import io.lockstep.kv.command.Command.OfIds;
 import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.IdsExhausted;
 import io.lockstep.kv.command.Failure.KeyLengthInvalid;
+import io.lockstep.kv.command.Failure.SequenceBound;
 import io.lockstep.kv.command.Failure.StaleFence;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.FenceAdvanced;
 import io.lockstep.kv.command.Result.IdsReserved;
 import io.lockstep.kv.command.Result.IdsTaken;
+import io.lockstep.kv.command.Result.SequenceSet;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.watch.Event.NumberKind;
 import io.lockstep.raft.bytes.Bytes;
@@ -30,6 +34,7 @@ final class SequenceCommands {
     return switch (command) {
       case ReserveIds reserve -> reserve(draft, reserve);
       case TakeIds take -> take(draft, take);
+      case SetSequence set -> set(draft, set);
       case AdvanceFence advance -> advance(draft, advance);
       case LeaseWorkerId lease -> WorkerCommands.lease(draft, lease);
       case RemovePool remove -> WorkerCommands.remove(draft, remove.name());
@@ -43,15 +48,16 @@ final class SequenceCommands {
    */
   private static Result reserve(Draft draft, ReserveIds reserve) {
     Sequence before = draft.sequencesAndFences.sequence(reserve.name());
-    Failure refusal = refusal(draft, reserve.name(), before, reserve.count());
+    long count = before.hasMax() ? Math.min(reserve.count(), before.left()) : reserve.count();
+    Failure refusal = refusal(draft, reserve.name(), before, count);
     if (refusal != null) {
       return refusal;
     }
     boolean sameOwner = before.owner() == reserve.owner() && before.since() > 0;
     long stampEnd = Math.max(before.stampEnd(), reserve.stampUntil());
     Sequence after =
-        new Sequence(
-            before.next() + reserve.count(),
+        before.advancedTo(
+            before.next() + count,
             reserve.owner(),
             sameOwner ? before.since() : draft.index,
             stampEnd);
@@ -79,7 +85,7 @@ final class SequenceCommands {
     }
     long last = before.next() + take.count() - 1;
     long stampEnd = take.stamped() ? stamp + take.count() : before.stampEnd();
-    store(draft, take.name(), new Sequence(last + 1, 0, draft.index, stampEnd));
+    store(draft, take.name(), before.advancedTo(last + 1, 0, draft.index, stampEnd));
     return new IdsTaken(before.next(), last, stamp);
   }
 
@@ -87,9 +93,53 @@ final class SequenceCommands {
     if (KeyCommands.nameLengthInvalid(name)) {
       return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
     }
-    return before.next() > Sequence.END - count
+    if (before.isWaiting() && draft.level >= Level.TENTH) {
+      return new Failure.SequenceWaiting(before.backupNext(), before.max());
+    }
+    return count > before.left()
         ? new IdsExhausted()
         : draft.growthRefusal(draft.sequencesAndFences.growthBySequence(name));
+  }
+
+  private static Result set(Draft draft, SetSequence set) {
+    if (KeyCommands.nameLengthInvalid(set.name())) {
+      return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
+    }
+    Sequence before = draft.sequencesAndFences.sequence(set.name());
+    long max = set.max() == 0 ? before.max() : set.max();
+    long reserved = (before.hasLeaped() ? before.backupNext() : before.next()) - 1;
+    if (max < reserved) {
+      return new SequenceBound(SequenceBound.Kind.MAX_BELOW_RESERVED, reserved);
+    }
+    if (set.next() > max) {
+      return new SequenceBound(SequenceBound.Kind.NEXT_ABOVE_MAX, max);
+    }
+    Sequence after = changed(before, set.next(), max, draft.index);
+    if (after.isWaiting() && set.next() > 0) {
+      return new SequenceBound(SequenceBound.Kind.NEXT_BELOW_BACKUP, before.backupNext());
+    }
+    boolean changed = !after.equals(before) || !draft.sequencesAndFences.hasSequence(set.name());
+    if (changed) {
+      Failure refusal = draft.growthRefusal(draft.sequencesAndFences.growthBySequence(set.name()));
+      if (refusal != null) {
+        return refusal;
+      }
+      store(draft, set.name(), after);
+    }
+    return new SequenceSet(after.next(), after.max(), after.backupNext(), changed);
+  }
+
+  /**
+   * A new next id makes all blocks invalid, because their unused ids may be smaller. An id up to
+   * {@link Sequence#min} keeps them, so a repetition loses no ids.
+   */
+  private static Sequence changed(Sequence before, long next, long max, long index) {
+    if (before.hasLeaped() ? next < before.backupNext() : next <= before.min()) {
+      return new Sequence(
+          before.next(), before.owner(), before.since(), before.stampEnd(), before.min(), max);
+    }
+    long first = before.hasLeaped() ? next : Math.max(next, before.next());
+    return new Sequence(first, 0, index, before.stampEnd(), next, max);
   }
 
   private static void store(Draft draft, Bytes name, Sequence after) {

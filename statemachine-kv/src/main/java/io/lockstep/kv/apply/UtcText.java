@@ -3,7 +3,7 @@ package io.lockstep.kv.apply;
 import java.util.Locale;
 
 /** Writes a time as RFC 3339 does. A replicated rule must not depend on the JDK's calendar. */
-final class UtcText {
+public final class UtcText {
   private static final long DAY_MILLIS = 86_400_000;
   private static final int DAYS_OF_400_YEARS = 146_097;
 
@@ -13,7 +13,7 @@ final class UtcText {
   private UtcText() {}
 
   /** For example {@code 2027-01-05T17:00:00Z}. It has milliseconds unless they are 0. */
-  static String of(long millis) {
+  public static String of(long millis) {
     long time = Math.floorMod(millis, DAY_MILLIS);
     String fraction = time % 1_000 == 0 ? "" : String.format(Locale.ROOT, ".%03d", time % 1_000);
     return String.format(

@@ -5,6 +5,7 @@ public sealed interface Audited
     permits Command.ChangeAccess,
         Command.SetLimits,
         Command.SetQuota,
+        Command.SetSequence,
         Command.Compact,
         Command.EtcdCompact,
         Command.Revert,

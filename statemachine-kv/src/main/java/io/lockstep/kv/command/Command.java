@@ -410,8 +410,8 @@ public sealed interface Command {
    * Reserves a block of a sequence for a node, which then gives the ids to clients without further
    * log entries.
    *
-   * @param count may be 0, to reserve only stamps
-   * @param owner a random number that identifies the node's process until it restarts; not 0
+   * @param count may be 0, to reserve only stamps. The block ends early at a {@link Sequence#max}
+   * @param owner a random number that identifies the node's process until it restarts; odd
    * @param stampUntil the stamps below this one are reserved too; 0 for none
    */
   record ReserveIds(Bytes name, long count, long owner, long stampUntil) implements OfIds {}
@@ -434,6 +434,16 @@ public sealed interface Command {
       this(name, count, stamped, 0, 0, 0);
     }
   }
+
+  /**
+   * Sets the next id or the maximum of a sequence, and creates the sequence if needed. A repetition
+   * changes nothing. The next id goes down only in a sequence that {@linkplain Sequence#hasLeaped
+   * has leaped}.
+   *
+   * @param next no later id is smaller; 0 to keep the next id
+   * @param max no later id is greater; 0 to keep the maximum
+   */
+  record SetSequence(Bytes name, long next, long max) implements OfIds, Audited {}
 
   /** Raises a fence to {@code token}, unless the fence has seen a greater token. */
   record AdvanceFence(Bytes name, long token) implements OfIds {}

@@ -227,6 +227,8 @@ public record CommandTraits(
       case Command.ReserveIds _ ->
           row(3, FIRST, SERVICE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.TakeIds c -> row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN);
+      case Command.SetSequence c ->
+          row(20, TENTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
       case Command.LeaseWorkerId _ ->
           row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.AdvanceFence _ ->

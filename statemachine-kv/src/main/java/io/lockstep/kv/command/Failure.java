@@ -252,6 +252,19 @@ public sealed interface Failure extends Result {
   /** The sequence does not have enough ids or stamps left. */
   record IdsExhausted() implements OfPrimitives {}
 
+  /** The sequence {@linkplain Sequence#isWaiting waits} for its next id after a restore. */
+  record SequenceWaiting(long backupNext, long max) implements OfPrimitives {}
+
+  /** A value of {@link Command.SetSequence} lies beyond {@code bound}. */
+  record SequenceBound(Kind kind, long bound) implements OfPrimitives {
+    /** The broken rule. The order is part of the format. */
+    public enum Kind {
+      NEXT_ABOVE_MAX,
+      NEXT_BELOW_BACKUP,
+      MAX_BELOW_RESERVED
+    }
+  }
+
   /** The fence has seen the token {@code current}, which is greater than {@code given}. */
   record StaleFence(long given, long current) implements OfPrimitives {}
 

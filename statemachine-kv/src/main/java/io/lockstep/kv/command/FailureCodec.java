@@ -214,7 +214,7 @@ final class FailureCodec {
       case TreeCodec.REFUSED, EDIT_REFUSED, ImportCodec.REFUSED -> TreeCodec.readRefusal(tag, in);
       case 200 -> new Failure.TooMuchWork();
       case 201 -> new Failure.ExpiryBacklog();
-      case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185, 186, 187, 188, 189 ->
+      case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185, 186, 187, 188, 189, 190, 191 ->
           IdResultCodec.readFailure(tag, in);
       case 220, 221, 222, 223, 224, 225, 226 -> ShardCodec.readFailure(tag, in);
       default -> throw new Malformed("unknown result " + tag);

@@ -5,6 +5,7 @@ import io.lockstep.kv.command.Command.LeaseWorkerId;
 import io.lockstep.kv.command.Command.OfIds;
 import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
@@ -46,6 +47,8 @@ final class IdCommandCodec {
               .i64(lease.nonce())
               .varint(lease.wallMillis());
       case RemovePool(Bytes name) -> out.u8(68).bytes(name);
+      case SetSequence(Bytes name, long next, long max) ->
+          out.u8(70).bytes(name).varint(next).varint(max);
     }
   }
 
@@ -56,6 +59,11 @@ final class IdCommandCodec {
       case 66 -> readAdvance(in);
       case 67 -> readLeaseWorkerId(in);
       case 68 -> new RemovePool(in.bytes());
+      case 70 ->
+          new SetSequence(
+              in.bytes(),
+              FieldCodec.number(in, Sequence.NO_MAX),
+              FieldCodec.number(in, Sequence.NO_MAX));
       default -> throw new Malformed("unknown command " + tag);
     };
   }

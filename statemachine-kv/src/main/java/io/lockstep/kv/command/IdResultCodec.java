@@ -39,6 +39,12 @@ final class IdResultCodec {
               .varint(reserved.stampEnd());
       case IdsTaken(long first, long last, long stampFirst) ->
           out.u8(161).varint(first).varint(last).varint(stampFirst);
+      case Result.SequenceSet set ->
+          out.u8(172)
+              .varint(set.next())
+              .varint(set.max())
+              .varint(set.backupNext())
+              .bool(set.changed());
       case FenceAdvanced(long token, boolean changed) -> out.u8(162).varint(token).bool(changed);
       case WorkerLeased worker -> {
         FieldCodec.write(tag(out, 163, 169, worker.maxTimestampMillis()), worker.lease());
@@ -59,6 +65,9 @@ final class IdResultCodec {
   static void write(ByteWriter out, Failure.OfPrimitives failure) {
     switch (failure) {
       case IdsExhausted() -> out.u8(176);
+      case Failure.SequenceWaiting(long next, long max) -> out.u8(190).varint(next).varint(max);
+      case Failure.SequenceBound beyond ->
+          out.u8(191).u8(beyond.kind().ordinal()).varint(beyond.bound());
       case StaleFence(long given, long current) -> out.u8(177).varint(given).varint(current);
       case SizeDiffers(long given, long stored) -> out.u8(178).varint(given).varint(stored);
       case PoolExhausted(long limit, long retry) -> out.u8(179).varint(limit).varint(retry);
@@ -117,10 +126,17 @@ final class IdResultCodec {
     return new PeriodDone(in.varint(), due);
   }
 
+  private static Failure.SequenceBound readBound(ByteReader in) {
+    Failure.SequenceBound.Kind[] kinds = Failure.SequenceBound.Kind.values();
+    return new Failure.SequenceBound(
+        kinds[(int) FieldCodec.number(in, kinds.length - 1)], in.varint());
+  }
+
   static Result.OfPrimitives readSuccess(int tag, ByteReader in) {
     return switch (tag) {
       case 160 -> new IdsReserved(in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
       case 161 -> new IdsTaken(in.varint(), in.varint(), in.varint());
+      case 172 -> new Result.SequenceSet(in.varint(), in.varint(), in.varint(), in.bool());
       case 162 -> new FenceAdvanced(in.varint(), in.bool());
       case 163 -> readWorker(in, 0);
       case 169 -> readWorker(in, readMaxTimestamp(in));
@@ -136,6 +152,8 @@ final class IdResultCodec {
   static Failure.OfPrimitives readFailure(int tag, ByteReader in) {
     return switch (tag) {
       case 176 -> new IdsExhausted();
+      case 190 -> new Failure.SequenceWaiting(in.varint(), in.varint());
+      case 191 -> readBound(in);
       case 177 -> new StaleFence(in.varint(), in.varint());
       case 178 -> new SizeDiffers(in.varint(), in.varint());
       case 179 -> new PoolExhausted(in.varint(), in.varint());

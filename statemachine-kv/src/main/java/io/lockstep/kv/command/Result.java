@@ -238,6 +238,13 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   record IdsTaken(long first, long last, long stampFirst) implements OfPrimitives {}
 
   /**
+   * A sequence after {@link Command.SetSequence}. The first three fields are those of {@link
+   * Sequence}.
+   */
+  record SequenceSet(long next, long max, long backupNext, boolean changed)
+      implements OfPrimitives {}
+
+  /**
    * The greatest token that the fence has seen is {@code token}. {@code changed} is true if it was
    * smaller before.
    */

@@ -133,7 +133,8 @@ public final class ResultCodec {
       case 18 -> new AccessChanged(in.bool());
       case 13 -> readFound(in);
       case 14 -> readTxn(in, depth);
-      case 160, 161, 162, 163, 164, 165, 166, 167, 168, 169 -> IdResultCodec.readSuccess(tag, in);
+      case 160, 161, 162, 163, 164, 165, 166, 167, 168, 169, 172 ->
+          IdResultCodec.readSuccess(tag, in);
       case ShardCodec.JOINED,
           ShardCodec.RELEASED,
           ShardCodec.WORKER_REMOVED,

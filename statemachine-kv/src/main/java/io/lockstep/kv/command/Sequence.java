@@ -11,14 +11,21 @@ import io.lockstep.kv.map.Digest;
  *
  * @param next the smallest id that is not reserved
  * @param owner identifies the node process that has made all reservations since {@code since}; 0 if
- *     ids were taken through the log
+ *     ids were taken through the log. Such a number is odd. A negative even number holds the {@link
+ *     #backupNext}, so that every level can store it, and the first use of the sequence removes it
  * @param since the index of the entry that began the reservations of {@code owner}; 0 before the
  *     first one
  * @param stampEnd the smallest stamp that is not reserved
+ * @param min the last next id that an administrator has set; 0 for none. No valid block has a
+ *     smaller id
+ * @param max the greatest id that the sequence may return; {@link #NO_MAX} by default
  */
-public record Sequence(long next, long owner, long since, long stampEnd) {
+public record Sequence(long next, long owner, long since, long stampEnd, long min, long max) {
   /** All ids and stamps are less than this. Part of the format. */
   public static final long END = 1L << 60;
+
+  /** The {@code max} of a sequence for which none was set. */
+  public static final long NO_MAX = END - 1;
 
   /** The maximum number of ids per request. Part of the format. */
   public static final long COUNT_MAX = 1_000_000;
@@ -32,7 +39,56 @@ public record Sequence(long next, long owner, long since, long stampEnd) {
   /** How many bytes a sequence counts against the quota, in addition to its name. */
   public static final long WEIGHT_BYTES = 200;
 
+  /** A sequence without bounds. */
+  public Sequence(long next, long owner, long since, long stampEnd) {
+    this(next, owner, since, stampEnd, 0, NO_MAX);
+  }
+
+  /** Returns a sequence with the same bounds after a reservation, or after ids were taken. */
+  public Sequence advancedTo(long newNext, long newOwner, long newSince, long newStampEnd) {
+    return new Sequence(newNext, newOwner, newSince, newStampEnd, min, max);
+  }
+
+  /** Returns this sequence after a restore, whose first state has the log index {@code index}. */
+  public Sequence leapedTo(long newNext, long index, long newStampEnd) {
+    return advancedTo(newNext, hasLeaped() ? owner : -2 * next, index, newStampEnd);
+  }
+
+  /** Whether a restore has moved {@link #next}, and the sequence has not been used since. */
+  public boolean hasLeaped() {
+    return owner < 0 && owner % 2 == 0;
+  }
+
+  /**
+   * The next id before the leap; 0 unless the sequence {@link #hasLeaped}. An administrator can
+   * lower the next id down to this one.
+   */
+  public long backupNext() {
+    return hasLeaped() ? owner / -2 : 0;
+  }
+
+  /** Whether the leap has passed the maximum, so that an administrator must set the next id. */
+  public boolean isWaiting() {
+    return hasLeaped() && next > max;
+  }
+
+  public boolean hasMax() {
+    return max != NO_MAX;
+  }
+
+  /** Whether the ids up to 90 % of the maximum are reserved, and not by a leap. */
+  public boolean isNearMax() {
+    return !hasLeaped() && next > max - max / 10;
+  }
+
+  /** How many ids can still be reserved. */
+  public long left() {
+    return Math.max(0, max + 1 - next);
+  }
+
+  /** The bounds are added only if they were set, so that earlier releases compute the same hash. */
   public long digest() {
-    return new Digest(next).add(owner).add(since).add(stampEnd).value();
+    Digest digest = new Digest(next).add(owner).add(since).add(stampEnd);
+    return (min > 0 || hasMax() ? digest.add(min).add(max) : digest).value();
   }
 }

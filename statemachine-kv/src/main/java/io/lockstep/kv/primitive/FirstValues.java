@@ -16,9 +16,10 @@ public record FirstValues(long id, long stamp, long fence) {
   /** The first values in a cluster that was never restored. */
   public static final FirstValues OF_FIRST_EPOCH = new FirstValues(1, 1, 0);
 
-  /** Returns the state of a sequence that was never used. */
+  /** Returns the state of a sequence that was never used. After a restore, it has leaped. */
   Sequence sequence() {
-    return new Sequence(id, 0, 0, stamp);
+    Sequence unused = new Sequence(OF_FIRST_EPOCH.id, 0, 0, stamp);
+    return id == unused.next() ? unused : unused.leapedTo(id, 0, stamp);
   }
 
   void addTo(Digest digest) {

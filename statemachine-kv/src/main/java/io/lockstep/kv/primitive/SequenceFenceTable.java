@@ -20,27 +20,31 @@ public final class SequenceFenceTable {
           OrderedMap.natural((name, sequence) -> new Digest(sequence.digest()).add(name).value()),
           OrderedMap.natural((name, token) -> new Digest(token).add(name).value()),
           FirstValues.OF_FIRST_EPOCH,
+          SequenceCounts.NONE,
           0);
 
   private final OrderedMap<Bytes, Sequence> sequences;
   private final OrderedMap<Bytes, Long> fences;
   private final FirstValues firstValues;
+  private final SequenceCounts counts;
   private final long weightBytes;
 
   private SequenceFenceTable(
       OrderedMap<Bytes, Sequence> sequences,
       OrderedMap<Bytes, Long> fences,
       FirstValues firstValues,
+      SequenceCounts counts,
       long weightBytes) {
     this.sequences = sequences;
     this.fences = fences;
     this.firstValues = firstValues;
+    this.counts = counts;
     this.weightBytes = weightBytes;
   }
 
   /** Replaces the initial values for sequences and fences that are not in the table. */
   public SequenceFenceTable withFirstValues(FirstValues newValues) {
-    return new SequenceFenceTable(sequences, fences, newValues, weightBytes);
+    return new SequenceFenceTable(sequences, fences, newValues, counts, weightBytes);
   }
 
   /** The initial values for sequences and fences that are not in the table. */
@@ -64,8 +68,14 @@ public final class SequenceFenceTable {
 
   /** Adds or replaces a sequence. */
   public SequenceFenceTable with(Bytes name, Sequence sequence) {
+    Sequence replaced = sequences.get(name);
+    SequenceCounts others = replaced == null ? counts : counts.plus(replaced, -1);
     return new SequenceFenceTable(
-        sequences.put(name, sequence), fences, firstValues, weightBytes + growthBySequence(name));
+        sequences.put(name, sequence),
+        fences,
+        firstValues,
+        others.plus(sequence, 1),
+        weightBytes + growthBySequence(name));
   }
 
   /**
@@ -85,7 +95,16 @@ public final class SequenceFenceTable {
   /** Stores the greatest token that a fence has accepted. */
   public SequenceFenceTable withFence(Bytes name, long token) {
     return new SequenceFenceTable(
-        sequences, fences.put(name, token), firstValues, weightBytes + growthByFence(name));
+        sequences, fences.put(name, token), firstValues, counts, weightBytes + growthByFence(name));
+  }
+
+  /** Whether the sequence has been used or set. */
+  public boolean hasSequence(Bytes name) {
+    return sequences.contains(name);
+  }
+
+  public SequenceCounts counts() {
+    return counts;
   }
 
   /** The number of sequences. */

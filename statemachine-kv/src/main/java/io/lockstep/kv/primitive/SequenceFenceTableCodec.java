@@ -2,6 +2,7 @@ package io.lockstep.kv.primitive;
 
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
@@ -13,18 +14,22 @@ import java.io.IOException;
 
 /**
  * The encoding of a {@link SequenceFenceTable} in snapshots: the sequences by name, the fences by
- * name, and the {@link FirstValues} for sequences and fences that do not exist yet.
+ * name, and the {@link FirstValues} for sequences and fences that do not exist yet. From level 10
+ * on, a sequence ends with its bounds.
  */
 public final class SequenceFenceTableCodec {
   private SequenceFenceTableCodec() {}
 
-  public static void write(ItemWriter out, SequenceFenceTable table) throws IOException {
+  public static void write(ItemWriter out, SequenceFenceTable table, int level) throws IOException {
     Fields.writeCount(out, table.sequenceCount());
     var sequences = table.sequences();
     for (var next = sequences.next(); next != null; next = sequences.next()) {
       Sequence sequence = next.value();
       ByteWriter item = out.begin().bytes(next.key()).varint(sequence.next());
       item.i64(sequence.owner()).varint(sequence.since()).varint(sequence.stampEnd());
+      if (level >= Level.TENTH) {
+        item.varint(sequence.min()).varint(Sequence.NO_MAX - sequence.max());
+      }
       out.end();
     }
     Fields.writeCount(out, table.fenceCount());
@@ -38,18 +43,14 @@ public final class SequenceFenceTableCodec {
     out.end();
   }
 
-  public static SequenceFenceTable read(ItemReader in) throws IOException {
+  public static SequenceFenceTable read(ItemReader in, int level) throws IOException {
     SequenceFenceTable table = SequenceFenceTable.EMPTY;
     long sequences = Fields.readCount(in);
     Bytes last = null;
     for (long i = 0; i < sequences; i++) {
       ByteReader item = in.next();
       last = Fields.ascending(last, Fields.name(item));
-      table =
-          table.with(
-              last,
-              new Sequence(
-                  Fields.number(item), item.i64(), Fields.number(item), Fields.number(item)));
+      table = table.with(last, readSequence(item, level));
       item.end();
     }
     long fences = Fields.readCount(in);
@@ -64,6 +65,19 @@ public final class SequenceFenceTableCodec {
     table = table.withFirstValues(readFirstValues(item));
     item.end();
     return table;
+  }
+
+  private static Sequence readSequence(ByteReader in, int level) {
+    long next = Fields.number(in);
+    long owner = in.i64();
+    long since = Fields.number(in);
+    long stampEnd = Fields.number(in);
+    if (level < Level.TENTH) {
+      return new Sequence(next, owner, since, stampEnd);
+    }
+    long min = FieldCodec.number(in, Sequence.NO_MAX);
+    long max = Sequence.NO_MAX - FieldCodec.number(in, Sequence.NO_MAX - 1);
+    return new Sequence(next, owner, since, stampEnd, min, max);
   }
 
   private static FirstValues readFirstValues(ByteReader in) {

@@ -2,65 +2,134 @@ package io.lockstep.kv.snapshot;
 
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.Sequence;
+import io.lockstep.kv.watch.RevisionClock;
 
 /**
- * How far a new epoch moves the revisions, log indices and ids ahead of those in the old state.
+ * Where the revisions, ids, stamps and log indices of a new epoch begin.
  *
- * <p>Numbers are divided into blocks: 2^40 for revisions (and so tokens) and log indices, 2^48 for
- * the ids and stamps of sequences. The new epoch advances each kind of number by the same count of
- * blocks, to the start of a block, and skips at least one whole block. So no number repeats,
- * provided that the old cluster has used less than one block of each kind since the state was
- * saved. At 1,000 revisions a second, one block lasts 34 years.
+ * <p>Revisions (and so tokens), ids and stamps begin at the time of the restore, multiplied by a
+ * rate. A cluster that uses fewer numbers than that rate never overtakes the clock. So a later
+ * restore begins above it, whichever backup it uses.
  *
- * @param revision the first revision of the epoch
- * @param blocks the distance, in blocks, from the block of the last old revision to the block that
- *     begins at {@code revision}
+ * <p>A number that is ahead of the clock keeps its lead, so the epoch is above the old cluster and
+ * above earlier restores of the same state.
  */
-public record EpochOffset(long revision, long blocks) {
+public final class EpochOffset {
   /** All revisions and indices are less than this, so that JSON numbers represent them exactly. */
   static final long END = 1L << 53;
 
-  private static final int REVISION_BITS = 40;
-  private static final int ID_BITS = 48;
+  /** The assumed rate of revisions. It reaches {@link #END} in the year 2255. */
+  private static final long REVISIONS_PER_MILLI = 1_000;
 
-  /** Advancing by two blocks skips one whole block, which the old cluster may have used. */
-  private static final long BLOCKS = 2;
+  /** A sequence may use this many ids in the time of one revision. That lasts until 2112. */
+  private static final long IDS_PER_REVISION = 256;
+
+  /** Covers the stamps that a leader reserves ahead, and a difference between the clocks. */
+  private static final long STAMP_LEAD_MILLIS = 10_000;
+
+  /** 1 January 2025. No state is older, even if it does not contain its time. */
+  private static final long EARLIEST_MILLIS = 1_735_689_600_000L;
+
+  /** An epoch has its own blocks of this many log indices. */
+  private static final long BLOCK = 1L << 40;
 
   /**
-   * The offset for a state at {@code revision}.
-   *
-   * @param above another revision that may be in use; the epoch also skips a whole block after it.
-   *     0 for none
+   * Releases up to 0.9 began an epoch up to two blocks of revisions after the state. The third
+   * block is for the revisions that such a cluster has used.
    */
-  static EpochOffset from(long revision, long above) {
-    long first = ((Math.max(revision, above) >>> REVISION_BITS) + BLOCKS) << REVISION_BITS;
-    return new EpochOffset(first, (first >>> REVISION_BITS) - (revision >>> REVISION_BITS));
+  private static final long GAP = 3 * BLOCK;
+
+  private final State before;
+  private final long wallMillis;
+  private final long above;
+
+  /** The time at which the state had its numbers. */
+  private final long sinceMillis;
+
+  /**
+   * @param wallMillis the time of the restore; after {@link #savedMillis}
+   * @param above another revision that may be in use; 0 for none
+   */
+  EpochOffset(State before, long wallMillis, long above) {
+    this.before = before;
+    this.wallMillis = wallMillis;
+    this.above = above;
+    // Until a restored cluster reads its clock, its state has the time of the earlier backup.
+    long beganMillis = firstRevisionOf(before) / REVISIONS_PER_MILLI;
+    sinceMillis = Math.max(savedMillis(before), beganMillis < wallMillis ? beganMillis : 0);
   }
 
-  /** The number of the epoch of {@code state}: the block in which its revisions began. */
+  /** The wall-clock time of the last entry of {@code state}, or a lower bound if it has none. */
+  public static long savedMillis(State state) {
+    RevisionClock clock = state.log().clock();
+    return clock.isSet()
+        ? Math.max(EARLIEST_MILLIS, clock.wallMillisAt(state.clusterTimeMillis()))
+        : EARLIEST_MILLIS;
+  }
+
+  /**
+   * The number of the epoch of {@code state}: its first revision, which is odd. An epoch that a
+   * release up to 0.9 began has the number of the block at whose start it began.
+   */
   public static long epochOf(State state) {
+    long first = firstRevisionOf(state);
+    return first % BLOCK == 0 ? first / BLOCK : first;
+  }
+
+  /** Whether a restore of another state could begin below {@code revision} for days. */
+  public static boolean isAheadOfClock(long revision, long wallMillis) {
+    return revision > wallMillis * REVISIONS_PER_MILLI + BLOCK;
+  }
+
+  private static long firstRevisionOf(State state) {
     // A restore sets the first value of fences to the first revision of the epoch.
-    return state.sequencesAndFences().firstValues().fence() >>> REVISION_BITS;
+    return state.sequencesAndFences().firstValues().fence();
+  }
+
+  /** Whether at least one block of revisions and of log indices is left below {@link #END}. */
+  boolean hasRoom() {
+    return wallMillis < END / REVISIONS_PER_MILLI
+        && revision() <= END - BLOCK
+        && index() <= END - BLOCK;
+  }
+
+  /** The first revision of the epoch. */
+  long revision() {
+    return moved(before.revision(), 1) | 1;
   }
 
   /**
-   * Whether the new epoch leaves at least one whole block of revisions and of log indices below
-   * {@link #END}.
+   * The log index of the first state: the start of a block. Members compare blocks to recognize the
+   * nodes of a replaced cluster, so the index also leaves the blocks of the cluster of {@code
+   * above}.
    */
-  boolean hasRoom(long indexBefore) {
-    long most = END - (1L << REVISION_BITS);
-    return revision <= most && index(indexBefore) <= most;
+  long index() {
+    long own = before.revision();
+    long others = above > own ? Math.max(2, above / BLOCK - own / BLOCK) : 0;
+    return (before.appliedIndex() / BLOCK + 2 + others) * BLOCK;
   }
 
-  long index(long before) {
-    return ((before >>> REVISION_BITS) + blocks) << REVISION_BITS;
+  /** Moves the next id of a sequence into the epoch; {@link Sequence#END} if none is left. */
+  long id(long next) {
+    return Math.min(Sequence.END, moved(next, IDS_PER_REVISION));
   }
 
-  /**
-   * Moves the next id or stamp of a sequence into the new epoch. Returns {@link Sequence#END} if
-   * none are left.
-   */
-  long id(long before) {
-    return Math.min(Sequence.END, ((before >>> ID_BITS) + blocks) << ID_BITS);
+  /** Moves the next stamp of a sequence into the epoch; {@link Sequence#END} if none is left. */
+  long stamp(long next) {
+    // Stamps follow the clock, so the unknown age of a state must not push them into the future.
+    long ageMillis = before.log().clock().isSet() ? wallMillis - sinceMillis : STAMP_LEAD_MILLIS;
+    long byClock = (wallMillis + STAMP_LEAD_MILLIS) << Sequence.STAMP_COUNT_BITS;
+    long byAge = next + (ageMillis << Sequence.STAMP_COUNT_BITS);
+    return Math.min(Sequence.END, Math.max(byClock, byAge));
+  }
+
+  /** Moves a number of which a cluster may use {@code scale} in the time of one revision. */
+  private long moved(long number, long scale) {
+    long rate = REVISIONS_PER_MILLI * scale;
+    long lead = Math.max(0, number - sinceMillis * rate);
+    long start = wallMillis * rate + lead + (lead > BLOCK * scale ? GAP * scale : 0);
+    return above < wallMillis * REVISIONS_PER_MILLI
+        ? start
+        : Math.max(start, (above + GAP) * scale);
   }
 }

@@ -2,6 +2,7 @@ package io.lockstep.kv.snapshot;
 
 import io.lockstep.kv.access.AccessState;
 import io.lockstep.kv.apply.State;
+import io.lockstep.kv.apply.UtcText;
 import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
@@ -71,7 +72,8 @@ import org.jspecify.annotations.Nullable;
  *       have leased them since. Worker ids that were never leased are free at once, although the
  *       old cluster may have leased them since (see docs/how-to/back-up-and-restore.md).
  *   <li>Sequences and fences continue above all old values. This includes sequences and fences that
- *       this state does not contain.
+ *       this state does not contain. An administrator can undo the leap of a sequence: see {@link
+ *       Sequence#backupNext}.
  *   <li>The history is compacted. So a watch from any old revision reports a gap, even if this
  *       state does not contain that revision.
  *   <li>The members, their public keys and the zone of the leader are removed, because they belong
@@ -97,38 +99,44 @@ public final class NewEpoch {
   /** The cluster time of the old state, at which the new epoch begins. */
   private final long now;
 
-  private NewEpoch(State before, EpochOffset offset, long committed) {
+  private NewEpoch(State before, long wallMillis, long above, long committed) {
     this.before = before;
-    this.offset = offset;
+    this.offset = new EpochOffset(before, wallMillis, above);
     this.committed = committed;
     this.now = before.clusterTimeMillis();
   }
 
   /**
-   * Returns why no epoch can start from {@code before}; null if one can.
-   *
-   * @param above as in {@link #begin}
+   * Returns why no epoch can start from {@code before}; null if one can. The arguments are those of
+   * {@link #begin}.
    */
-  public static @Nullable String refusal(State before, long above) {
+  public static @Nullable String refusal(State before, long wallMillis, long above) {
     if (above < 0 || above >= EpochOffset.END) {
       return "the revision to start above must be from 0 to 2^53 - 1, but is " + above;
     }
-    EpochOffset offset = EpochOffset.from(before.revision(), above);
-    return offset.hasRoom(before.appliedIndex())
+    long savedMillis = EpochOffset.savedMillis(before);
+    if (wallMillis <= savedMillis) {
+      return "the clock of this machine shows "
+          + UtcText.of(wallMillis)
+          + ", but the data is from "
+          + UtcText.of(savedMillis)
+          + " or later. Tokens and ids could repeat: set the clock past that time, and try again";
+    }
+    return new EpochOffset(before, wallMillis, above).hasRoom()
         ? null
-        : "a new epoch would start at revision "
-            + offset.revision()
-            + ", which leaves too few revisions or log indices below 2^53";
+        : "a new epoch would leave too few revisions or log indices below 2^53: check the clock"
+            + " of this machine, and the revision to start above";
   }
 
   /**
    * Returns the first state of the new epoch. {@link #refusal} must be null.
    *
+   * @param wallMillis the wall-clock time of the restore, from which the new numbers follow
    * @param above a revision of another cluster that was started from the same state, or 0 for none.
-   *     The new epoch also starts above all numbers that the other cluster may have used
+   *     The new epoch also starts above that cluster if its numbers are ahead of the clock
    */
-  public static State begin(State before, long above) {
-    return begin(before, above, before.revision());
+  public static State begin(State before, long wallMillis, long above) {
+    return begin(before, wallMillis, above, before.revision());
   }
 
   /**
@@ -138,19 +146,18 @@ public final class NewEpoch {
    * epoch, and claims of once-per-period work with a token after {@code committed} are freed. This
    * ensures that an old revision or token never matches the wrong change.
    *
-   * @param above as in {@link #begin(State, long)}
    * @param committed the last revision that is known to be committed
    */
-  public static State begin(State before, long above, long committed) {
-    Invariant.check(refusal(before, above) == null, "there is room for an epoch");
-    return new NewEpoch(before, EpochOffset.from(before.revision(), above), committed).state();
+  public static State begin(State before, long wallMillis, long above, long committed) {
+    Invariant.check(refusal(before, wallMillis, above) == null, "an epoch can start");
+    return new NewEpoch(before, wallMillis, above, committed).state();
   }
 
   private State state() {
     LeaseTable leases = leases();
     LatchOnceTable periods = latchesAndPeriods();
     return new State(
-        offset.index(before.appliedIndex()),
+        offset.index(),
         now,
         before.level(),
         before.limits(),
@@ -385,15 +392,15 @@ public final class NewEpoch {
     FirstValues known = before.sequencesAndFences().firstValues();
     SequenceFenceTable ids =
         SequenceFenceTable.EMPTY.withFirstValues(
-            new FirstValues(offset.id(known.id()), offset.id(known.stamp()), offset.revision()));
+            new FirstValues(offset.id(known.id()), offset.stamp(known.stamp()), offset.revision()));
     var sequences = before.sequencesAndFences().sequences();
     for (var next = sequences.next(); next != null; next = sequences.next()) {
       Sequence sequence = next.value();
-      long index = offset.index(before.appliedIndex());
       ids =
           ids.with(
               next.key(),
-              new Sequence(offset.id(sequence.next()), 0, index, offset.id(sequence.stampEnd())));
+              sequence.leapedTo(
+                  offset.id(sequence.next()), offset.index(), offset.stamp(sequence.stampEnd())));
     }
     var fences = before.sequencesAndFences().fences();
     for (var next = fences.next(); next != null; next = fences.next()) {

@@ -73,8 +73,9 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               "sequences and fences",
               2,
               Level.FIRST,
-              (state, out) -> SequenceFenceTableCodec.write(out, state.sequencesAndFences()),
-              (in, state) -> state.ids = SequenceFenceTableCodec.read(in)),
+              (state, out) ->
+                  SequenceFenceTableCodec.write(out, state.sequencesAndFences(), state.level()),
+              (in, state) -> state.ids = SequenceFenceTableCodec.read(in, state.level)),
           new Section(
               8,
               "worker ids",

@@ -306,7 +306,13 @@ public final class ModelComparison {
         (name, expected) -> {
           Sequence actual = view.sequence(name);
           assertEquals(
-              new Sequence(expected.free, expected.owner, expected.since, expected.freeStamp),
+              new Sequence(
+                  expected.free,
+                  expected.owner,
+                  expected.since,
+                  expected.freeStamp,
+                  expected.min,
+                  expected.max),
               actual,
               "sequence");
         });

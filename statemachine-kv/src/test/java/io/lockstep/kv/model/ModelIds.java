@@ -5,15 +5,18 @@ import io.lockstep.kv.command.Command.LeaseWorkerId;
 import io.lockstep.kv.command.Command.OfIds;
 import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.IdsExhausted;
 import io.lockstep.kv.command.Failure.KeyLengthInvalid;
+import io.lockstep.kv.command.Failure.SequenceBound;
 import io.lockstep.kv.command.Failure.StaleFence;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.FenceAdvanced;
 import io.lockstep.kv.command.Result.IdsReserved;
 import io.lockstep.kv.command.Result.IdsTaken;
+import io.lockstep.kv.command.Result.SequenceSet;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.watch.Event.NumberKind;
 import io.lockstep.raft.bytes.Bytes;
@@ -28,6 +31,8 @@ public final class ModelIds {
     public long freeStamp = 1;
     public long owner;
     public long since;
+    public long min;
+    public long max = Sequence.NO_MAX;
   }
 
   public final TreeMap<Bytes, SequenceState> sequences = new TreeMap<>();
@@ -42,6 +47,7 @@ public final class ModelIds {
     return switch (command) {
       case ReserveIds reserve -> reserve(reserve);
       case TakeIds take -> take(take);
+      case SetSequence set -> model.level < 10 ? new Failure.LevelTooLow(10) : set(set);
       case AdvanceFence advance -> advance(advance);
       case LeaseWorkerId lease -> model.workers.lease(lease);
       case RemovePool remove -> model.workers.remove(remove.name());
@@ -49,7 +55,10 @@ public final class ModelIds {
   }
 
   private Result reserve(ReserveIds command) {
-    Failure refusal = refusal(command.name(), command.count());
+    SequenceState known = sequences.getOrDefault(command.name(), new SequenceState());
+    boolean isCut = known.max != Sequence.NO_MAX && known.free + command.count() > known.max;
+    long count = isCut ? known.max + 1 - known.free : command.count();
+    Failure refusal = refusal(command.name(), count);
     if (refusal != null) {
       return refusal;
     }
@@ -60,7 +69,7 @@ public final class ModelIds {
     }
     long first = sequence.free;
     long firstStamp = sequence.freeStamp;
-    sequence.free += command.count();
+    sequence.free += count;
     sequence.freeStamp = Math.max(firstStamp, command.stampUntil());
     model.history.number(NumberKind.SEQUENCE, command.name(), sequence.free);
     return new IdsReserved(first, sequence.free, sequence.since, firstStamp, sequence.freeStamp);
@@ -101,6 +110,39 @@ public final class ModelIds {
     return taken(first, command, command.stamped() ? stamp : 0);
   }
 
+  private Result set(SetSequence command) {
+    Bytes name = command.name();
+    if (name.isEmpty() || name.length() > 1024) {
+      return new KeyLengthInvalid(1024);
+    }
+    boolean isNew = !sequences.containsKey(name);
+    SequenceState sequence = sequences.getOrDefault(name, new SequenceState());
+    long max = command.max() > 0 ? command.max() : sequence.max;
+    if (sequence.free > max + 1) {
+      return new SequenceBound(SequenceBound.Kind.MAX_BELOW_RESERVED, sequence.free - 1);
+    }
+    if (command.next() > max) {
+      return new SequenceBound(SequenceBound.Kind.NEXT_ABOVE_MAX, max);
+    }
+    if (!isNew && max == sequence.max && command.next() <= sequence.min) {
+      return new SequenceSet(sequence.free, max, 0, false);
+    }
+    Failure refusal = model.quotaRefusal(isNew ? 200 + name.length() : 0);
+    if (refusal != null) {
+      return refusal;
+    }
+    sequences.put(name, sequence);
+    sequence.max = max;
+    if (command.next() > sequence.min) {
+      sequence.min = command.next();
+      sequence.free = Math.max(sequence.free, command.next());
+      sequence.owner = 0;
+      sequence.since = model.index;
+    }
+    model.history.number(NumberKind.SEQUENCE, name, sequence.free);
+    return new SequenceSet(sequence.free, max, 0, true);
+  }
+
   private static IdsTaken taken(long first, TakeIds command, long stamp) {
     return new IdsTaken(first, first + command.count() - 1, stamp);
   }
@@ -110,7 +152,7 @@ public final class ModelIds {
       return new KeyLengthInvalid(1024);
     }
     SequenceState sequence = sequences.get(name);
-    if ((sequence == null ? 1 : sequence.free) + count > Sequence.END) {
+    if (sequence == null ? count > Sequence.NO_MAX : sequence.free + count - 1 > sequence.max) {
       return new IdsExhausted();
     }
     return model.quotaRefusal(sequence == null ? 200 + name.length() : 0);

@@ -10,6 +10,7 @@ import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Result;
@@ -29,7 +30,7 @@ final class IdGenerator {
   private final SplittableRandom random;
   private @Nullable IdsReserved block;
   private long claimed;
-  private boolean intervals;
+  private boolean tenthLevel;
 
   /** The start of the last period that the cluster has chosen. It stands for the client's clock. */
   private long clockMillis;
@@ -38,9 +39,9 @@ final class IdGenerator {
     this.random = random;
   }
 
-  /** Adds claims whose period comes from the client's clock. */
+  /** Adds claims whose period comes from the client's clock, and bounds of sequences. */
   void addTenthLevel() {
-    intervals = true;
+    tenthLevel = true;
   }
 
   /** Remembers a block, a claim or a time, for later commands. */
@@ -62,7 +63,7 @@ final class IdGenerator {
   }
 
   Command next(boolean invalid) {
-    if (intervals && random.nextInt(3) == 0) {
+    if (tenthLevel && random.nextInt(3) == 0) {
       return claimOfInterval();
     }
     return switch (random.nextInt(13)) {
@@ -70,7 +71,7 @@ final class IdGenerator {
       case 9, 10, 11 -> once(invalid);
       case 5, 6, 12 -> worker(invalid);
       case 0 -> new AdvanceFence(fence(invalid), token());
-      case 1, 2 -> reserve(invalid);
+      case 1, 2 -> tenthLevel && random.nextInt(3) == 0 ? set(invalid) : reserve(invalid);
       default -> take(invalid);
     };
   }
@@ -82,6 +83,19 @@ final class IdGenerator {
     }
     long stamps = random.nextBoolean() ? 0 : random.nextLong(1, 5_000);
     return new ReserveIds(name(invalid), random.nextInt(4) * 10L, owner(), stamps);
+  }
+
+  /** The values lie near the last block, so that requests reach the maximum. */
+  private SetSequence set(boolean invalid) {
+    long near = block == null ? 1 : Math.min(block.end(), Sequence.NO_MAX - 100);
+    long next = random.nextBoolean() ? 0 : Math.max(1, near + random.nextInt(-20, 40));
+    long max =
+        switch (random.nextInt(3)) {
+          case 0 -> 0;
+          case 1 -> Sequence.NO_MAX;
+          default -> Math.max(1, near + random.nextInt(-10, 60));
+        };
+    return new SetSequence(name(invalid), next, max);
   }
 
   private Command arrive(boolean invalid) {

@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.ops.cli.RestoreCommand;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Journal;
-import io.lockstep.ops.node.BackupReader;
 import io.lockstep.ops.node.Curl;
-import io.lockstep.ops.node.NewCluster;
 import io.lockstep.ops.node.NodeProcess;
 import io.lockstep.ops.stall.FailOnStall;
 import io.lockstep.system.harness.Http;
@@ -82,7 +80,7 @@ class FirstUsersTest {
 
   private NodeConfig restored(Path backup, String name) throws Exception {
     Path data = directory.resolve(name);
-    NewCluster.make(data, ReleasedDataTest.N1, Journal.FILE, BackupReader.read(backup), 0);
+    ReleasedDataTest.restore(backup, data, Journal.FILE);
     return ReleasedDataTest.config(data, Journal.FILE);
   }
 

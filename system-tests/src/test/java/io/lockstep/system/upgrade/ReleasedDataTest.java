@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Level;
+import io.lockstep.kv.snapshot.EpochOffset;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.NodeConfig;
@@ -13,6 +14,7 @@ import io.lockstep.ops.config.ZooKeeperPort;
 import io.lockstep.ops.node.BackupReader;
 import io.lockstep.ops.node.NewCluster;
 import io.lockstep.ops.node.NodeProcess;
+import io.lockstep.ops.node.RecoveredState;
 import io.lockstep.ops.stall.FailOnStall;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.PeerAddress;
@@ -134,13 +136,19 @@ class ReleasedDataTest {
       try (InputStream in = release.open(name)) {
         Files.copy(in, backup);
       }
-      NewCluster.make(data, N1, Journal.CHRONICLE, BackupReader.read(backup), 0);
+      restore(backup, data, Journal.CHRONICLE);
       return config(data, Journal.CHRONICLE);
     }
     try (InputStream zip = release.open(name + ".zip")) {
       PackedDirectory.unpack(zip, data);
     }
     return config(data, Journal.named(name.substring(0, name.indexOf('-'))));
+  }
+
+  /** Restores a backup as if it were one minute old. */
+  static void restore(Path backup, Path data, Journal journal) throws Exception {
+    RecoveredState origin = BackupReader.read(backup);
+    NewCluster.make(data, N1, journal, origin, EpochOffset.savedMillis(origin.state()) + 60_000, 0);
   }
 
   /** Starts a node in this JVM, and sends the requests when it has migrated its data. */

@@ -2,6 +2,7 @@ package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.Failures;
+import io.lockstep.cli.common.Text;
 import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class ClusterWarnings {
               + percent
               + " % of its quota. Delete data, or raise the limit quota_bytes.");
     }
+    addSequences(state, warnings);
     cluster.list("warnings").forEach(warning -> warnings.add(warning.asText()));
     addVersions(cluster, warnings);
     return warnings;
@@ -56,6 +58,24 @@ final class ClusterWarnings {
               + " reaches no majority of the voters. First try to bring them back. "
               + Failures.RECOVERY
               + ": that command creates a new cluster from a remaining member.");
+    }
+  }
+
+  private static void addSequences(Json state, List<String> warnings) {
+    long waiting = state.number("sequences_waiting", 0);
+    if (waiting > 0) {
+      warnings.add(
+          Text.count(waiting, "sequence")
+              + " cannot leap within the maximum after a restore, and will give no ids. See"
+              + " 'lockstep id list', and run 'lockstep id set NAME --next ID' with the next unused"
+              + " id of your database.");
+    }
+    long nearMax = state.number("sequences_near_max", 0);
+    if (nearMax > 0) {
+      warnings.add(
+          Text.count(nearMax, "sequence")
+              + " reached 90 % of the maximum. See 'lockstep id list', and raise it with 'lockstep"
+              + " id set NAME --max ID'.");
     }
   }
 

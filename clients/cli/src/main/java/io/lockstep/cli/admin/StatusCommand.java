@@ -117,10 +117,23 @@ public final class StatusCommand extends AdminCommand {
                   + ", "
                   + Text.count(state.number("tree_sessions"), "session"));
     }
+    printLeaps(state);
     output().line("History  from revision " + cluster.number("oldest_revision") + reach(cluster));
     BackupStatus.lines(cluster).forEach(output()::line);
     printClients(cluster);
     printFileLimits(cluster);
+  }
+
+  private void printLeaps(Json state) {
+    long leaped = state.number("sequences_leaped", 0);
+    long waiting = state.number("sequences_waiting", 0);
+    if (leaped + waiting > 0) {
+      output()
+          .line(
+              ("Ids      since the restore, %s leaped and unused, %s waiting; counters went"
+                      + " back with their keys")
+                  .formatted(Text.count(leaped, "sequence"), waiting));
+    }
   }
 
   private void printClients(Json cluster) {

@@ -40,6 +40,12 @@ class ClusterWarningsTest {
   }
 
   @Test
+  void waitingAndNearlyExhaustedSequencesAreCounted() {
+    cluster.get("state").put("sequences_waiting", 1).put("sequences_near_max", 2);
+    assertWarnings("1 sequence cannot leap", "2 sequences reached 90 %");
+  }
+
+  @Test
   void disconnectedVoterLeavesNoMargin() {
     third.put("connected", false).put("staleness_ms", 60_000);
     assertWarnings("Only 2 of 3 voters", "n3 is not connected");

@@ -4,10 +4,15 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.IdGenerator;
 import io.lockstep.client.Ids;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.SequenceInfo;
 import io.lockstep.client.SnowflakeGenerator;
 import io.lockstep.client.SnowflakeLayout;
 import io.lockstep.client.WorkerId;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Sends the requests for sequences and pools of worker ids. */
 record IdClient(Api api, LeaseClient leases) implements Ids {
@@ -49,6 +54,47 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
   @Override
   public IdGenerator generator(String sequence, int blockSize) {
     return new BlockGenerator(api, sequence, blockSize);
+  }
+
+  @Override
+  public SequenceInfo set(String sequence, long next) {
+    return change(sequence, Json.object().put("next", Long.toString(next)));
+  }
+
+  @Override
+  public SequenceInfo set(String sequence, long next, long max) {
+    return change(
+        sequence, Json.object().put("next", Long.toString(next)).put("max", Long.toString(max)));
+  }
+
+  @Override
+  public SequenceInfo setMax(String sequence, long max) {
+    return change(sequence, Json.object().put("max", Long.toString(max)));
+  }
+
+  private SequenceInfo change(String sequence, Json body) {
+    Request request = Request.post("/v1/ids/" + Request.escape(sequence) + ":set").body(body);
+    return Listings.sequence(api.call(request).json());
+  }
+
+  @Override
+  public Optional<SequenceInfo> sequence(String name) {
+    try {
+      Request request = Request.get("/v1/ids/" + Request.escape(name));
+      return Optional.of(Listings.sequence(api.call(request).json()));
+    } catch (LockstepException e) {
+      if (!e.code().equals("name-not-found")) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public Stream<SequenceInfo> sequences(String prefix) {
+    Objects.requireNonNull(prefix, "prefix");
+    return Listings.items(api, () -> Request.get("/v1/ids").query("prefix", prefix), "items")
+        .map(Listings::sequence);
   }
 
   @Override

@@ -6,12 +6,14 @@ import io.lockstep.client.Json;
 import io.lockstep.client.LeaseInfo;
 import io.lockstep.client.LockInfo;
 import io.lockstep.client.LockStatus;
+import io.lockstep.client.SequenceInfo;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -70,6 +72,25 @@ final class Listings {
         Duration.ofMillis(json.number("expires_in_ms")),
         json.number("key_count"),
         Collections.unmodifiableMap(labels));
+  }
+
+  static SequenceInfo sequence(Json json) {
+    return new SequenceInfo(
+        KeyJson.name(json, "name"),
+        Long.parseLong(json.text("reserved_below")),
+        id(json, "max"),
+        switch (json.text("state", "")) {
+          case "leaped" -> SequenceInfo.State.LEAPED;
+          case "waiting" -> SequenceInfo.State.WAITING;
+          default -> SequenceInfo.State.ACTIVE;
+        },
+        id(json, "backup_next"));
+  }
+
+  private static OptionalLong id(Json json, String field) {
+    return json.has(field)
+        ? OptionalLong.of(Long.parseLong(json.text(field)))
+        : OptionalLong.empty();
   }
 
   private static Stream<HolderInfo> holders(Json json) {

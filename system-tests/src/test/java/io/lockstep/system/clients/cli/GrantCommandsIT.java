@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.cli.Main;
+import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Invocation;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
@@ -165,6 +166,23 @@ class GrantCommandsIT {
   void idsAreConsecutiveAndRise() {
     assertEquals(List.of("1", "2", "3"), lines("id", "next", "gc-ids", "--count", "3"));
     assertTrue(Long.parseLong(run("id", "next", "gc-ids", "-o", "json").json().text("first")) > 3);
+  }
+
+  @Test
+  void sequenceIsSetReadAndListed() {
+    assertEquals(1, run("id", "get", "gc-set/a").status());
+    assertEquals(ExitStatus.USAGE, run("id", "set", "gc-set/a").status());
+    run("id", "set", "gc-set/a", "--next", "5000000001").ok();
+    run("id", "set", "gc-set/a", "--max", "9999999999").ok();
+    assertEquals(
+        "{\"name\":\"gc-set/a\",\"reserved_below\":\"5000000001\",\"max\":\"9999999999\","
+            + "\"state\":\"active\"}",
+        run("id", "get", "gc-set/a", "-o", "json").json().toString());
+    List<String> list = lines("id", "list", "gc-set/");
+    assertEquals(2, list.size(), list::toString);
+    assertTrue(
+        list.get(1).matches("gc-set/a +active +5000000001 +9999999999 +50%.*"), list::toString);
+    assertEquals(List.of("5000000001"), lines("id", "next", "gc-set/a"));
   }
 
   private List<String> lines(String... arguments) {

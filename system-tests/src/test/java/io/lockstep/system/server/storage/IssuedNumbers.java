@@ -68,7 +68,7 @@ record IssuedNumbers(String cluster, long revision, long id, long otherId, long 
   /** Checks that all values of {@code after} are higher, and that its cluster is another one. */
   void assertBelow(IssuedNumbers after) {
     assertNotEquals(cluster, after.cluster());
-    assertTrue(after.revision() - revision > 1L << 40, after::toString);
+    assertTrue(after.revision() > revision, after::toString);
     assertTrue(after.token() > revision, after::toString);
     assertTrue(after.id() > id, after::toString);
     assertTrue(after.otherId() > otherId, after::toString);

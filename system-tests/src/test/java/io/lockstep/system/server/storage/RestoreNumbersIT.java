@@ -3,6 +3,7 @@ package io.lockstep.system.server.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.system.clients.cli.CliRun;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
@@ -64,10 +65,59 @@ class RestoreNumbersIT {
       given = IssuedNumbers.drawAll(joiner);
     }
     Path second = directory.resolve("second");
-    restore(0, backup, second.resolve("n1"), "--above", Long.toString(given.revision()));
+    restore(0, backup, second.resolve("n1"));
     try (LocalCluster cluster = cluster(second)) {
       given.assertBelow(IssuedNumbers.drawAll(cluster.nodes.getFirst()));
     }
+  }
+
+  @Test
+  void operatorContinuesTheSequencesFromTheDatabase(@TempDir Path directory) throws Exception {
+    Path backup = directory.resolve("backup");
+    long oldStamp;
+    try (LocalCluster cluster = cluster(Files.createDirectory(directory.resolve("old")))) {
+      TestNodeProcess node = cluster.nodes.getFirst();
+      cli(node, "id", "set", "orders", "--next", "5", "--max", "2147483647").ok();
+      assertEquals("5", cli(node, "id", "next", "orders").ok().strip());
+      cli(node, "id", "next", "invoices").ok();
+      download(node, backup);
+      oldStamp = stamp(node);
+    }
+    Path restored = directory.resolve("restored");
+    long beforeMillis = System.currentTimeMillis();
+    String report = restore(0, backup, restored.resolve("n1"));
+    assertTrue(report.contains("sequences: 1 leaped, 1 waiting"), report);
+    assertTrue(report.contains("'orders' cannot leap within its maximum 2147483647"), report);
+    try (LocalCluster cluster = cluster(restored)) {
+      TestNodeProcess node = cluster.nodes.getFirst();
+      Http.Answer refused = Http.send("POST", node.uri("/v1/ids/orders:next"), "", PATIENCE);
+      assertEquals(409, refused.status());
+      assertEquals("sequence-waiting", refused.text("code"));
+      String status = cli(node, "status").ok();
+      assertTrue(status.contains("1 sequence leaped and unused, 1 waiting"), status);
+      assertTrue(status.contains("Warning: 1 sequence cannot leap"), status);
+      String metrics = Http.get(node.uri("/metrics"), PATIENCE).body();
+      assertTrue(metrics.contains("\nlockstep_sequences_waiting 1"), metrics);
+      String list = cli(node, "id", "list").ok();
+      assertTrue(list.matches("(?s).*invoices +leaped.*orders +waiting.* 1006\n"), list);
+      assertEquals(1, cli(node, "id", "set", "orders", "--next", "7").status());
+      for (String name : List.of("orders", "invoices")) {
+        cli(node, "id", "set", name, "--next", "2000").ok();
+        assertEquals("2000", cli(node, "id", "next", name).ok().strip());
+      }
+      long stamp = stamp(node);
+      assertTrue(stamp > oldStamp && stamp >> 16 > beforeMillis);
+      assertTrue(stamp >> 16 <= System.currentTimeMillis() + 10_000);
+    }
+  }
+
+  private static CliRun cli(TestNodeProcess node, String... arguments) {
+    return CliRun.of(node.uri("").toString(), arguments);
+  }
+
+  private static long stamp(TestNodeProcess node) {
+    Http.Answer ids = Http.send("POST", node.uri("/v1/ids/events:next?format=hlc"), "", PATIENCE);
+    return Long.parseLong(ids.text("hlc_first"));
   }
 
   private static LocalCluster cluster(Path directory) throws IOException {
