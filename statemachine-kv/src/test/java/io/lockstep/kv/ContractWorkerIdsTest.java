@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Test;
  */
 class ContractWorkerIdsTest {
   private static final long TTL = 5_000;
+  private static final long HOUR = 3_600_000;
+  private static final long RESTORE = 1_800_000_000_000L;
 
   private final TestMachine cluster = new TestMachine();
   private long lastNonce;
@@ -94,20 +96,31 @@ class ContractWorkerIdsTest {
     assertEquals(1_000_000 + TTL, leaseWorkerId(500_000).minTimestampMillis());
   }
 
-  /**
-   * A restored cluster counts terms from the start again, so its first term may equal the term of
-   * the old leader.
-   */
   @Test
-  void restoreCountsAsTimeWithoutALeader() {
-    cluster.leaderWallMillis = 1_000_000;
-    WorkerLeased first = leaseWorkerId(1_000_000);
-    TestMachine restored = cluster.restored(0);
-    restored.leaderWallMillis = 500_000;
-    restored.apply(new LeaseRevoke(first.lease()));
-    WorkerLeased next = restored.apply(WorkerLeased.class, request(1, 500_000));
-    assertEquals(first.number(), next.number());
-    assertEquals(1_000_000 + TTL, next.minTimestampMillis());
+  void restoreCoversTheLimitsOfAPoolThatTheBackupLacks() {
+    cluster.apply(new RaiseLevel(Level.NINTH));
+    TestMachine restored = cluster.restoredAt(RESTORE, 0);
+    restored.apply(new RaiseLevel(Level.TENTH));
+    restored.leaderWallMillis = RESTORE - HOUR;
+    WorkerLeased early = restored.apply(WorkerLeased.class, request(1, 1));
+    assertEquals(RESTORE + 60_000, early.minTimestampMillis());
+    assertEquals(RESTORE + TTL, early.maxTimestampMillis(), "the wait is not an hour");
+    restored.leaderWallMillis = RESTORE + HOUR;
+    assertEquals(
+        RESTORE + HOUR, restored.apply(WorkerLeased.class, request(1, 1)).minTimestampMillis());
+  }
+
+  @Test
+  void numberThatWasAheadInTheBackupKeepsItsLead() {
+    raiseLevelAt(RESTORE - 24 * HOUR);
+    WorkerLeased ahead = leaseWorkerId(RESTORE - 23 * HOUR);
+    leaseWorkerId(1);
+    TestMachine restored = cluster.restoredAt(RESTORE, 0);
+    restored.leaderWallMillis = RESTORE;
+    restored.apply(new LeaseRevoke(ahead.lease()));
+    WorkerLeased next = restored.apply(WorkerLeased.class, request(1, 1));
+    assertEquals(ahead.number(), next.number());
+    assertEquals(RESTORE + HOUR + 60_000, next.minTimestampMillis());
   }
 
   /** The leader's clock shows how long there was no leader, but it may be set back later. */

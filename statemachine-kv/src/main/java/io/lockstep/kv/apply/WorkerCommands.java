@@ -68,8 +68,19 @@ final class WorkerCommands {
     return refusal == null ? grant(draft, request, current, number) : refusal;
   }
 
+  /** A clock that is behind the last restore must not make a holder wait until it gets there. */
   private static long wallMillis(Draft draft, LeaseWorkerId request) {
-    return Math.max(request.wallMillis(), draft.wallMillis);
+    return Math.max(restoredMillis(draft), Math.max(request.wallMillis(), draft.wallMillis));
+  }
+
+  private static long restoredMillis(Draft draft) {
+    return draft.level >= Level.TENTH ? draft.sequencesAndFences.firstValues().restoredMillis() : 0;
+  }
+
+  /** The limit of a number that is not in the state. A replaced cluster may have leased it. */
+  private static long firstLimit(Draft draft) {
+    long restored = restoredMillis(draft);
+    return restored == 0 ? 0 : restored + WorkerPool.LOST_LIMITS_MILLIS;
   }
 
   /**
@@ -103,7 +114,7 @@ final class WorkerCommands {
     Slot before = pool.slot(number);
     long wall = wallMillis(draft, request);
     long wallMax = before == null ? wall : Math.max(wall, before.wallMillisMax(draft.now));
-    long earlierLimit = before == null ? 0 : before.limitMillis();
+    long earlierLimit = before == null ? firstLimit(draft) : before.limitMillis();
     long limit = draft.level >= Level.TENTH ? wallMax + lease.ttlMillis() : 0;
     long term = draft.wallMillis > 0 ? draft.term : 0;
     Slot slot = new Slot(id, wallMax, draft.now, 0, Math.max(earlierLimit, limit), term);

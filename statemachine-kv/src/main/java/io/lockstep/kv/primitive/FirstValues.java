@@ -16,6 +16,20 @@ public record FirstValues(long id, long stamp, long fence) {
   /** The first values in a cluster that was never restored. */
   public static final FirstValues OF_FIRST_EPOCH = new FirstValues(1, 1, 0);
 
+  /**
+   * How far the first stamp is after the time of the restore. It covers the stamps that a leader
+   * reserves ahead, and a difference between the clocks.
+   */
+  public static final long STAMP_LEAD_MILLIS = 10_000;
+
+  /**
+   * The wall-clock time of the last restore; 0 if there was none, or if a release up to 0.9 made
+   * it. Only the later ones read the clock, and they begin at an odd revision.
+   */
+  public long restoredMillis() {
+    return fence % 2 == 0 ? 0 : (stamp >> Sequence.STAMP_COUNT_BITS) - STAMP_LEAD_MILLIS;
+  }
+
   /** Returns the state of a sequence that was never used. After a restore, it has leaped. */
   Sequence sequence() {
     Sequence unused = new Sequence(OF_FIRST_EPOCH.id, 0, 0, stamp);

@@ -27,6 +27,12 @@ public record WorkerPool(
   public static final long WEIGHT_BYTES = 200;
 
   /**
+   * How far after the time of a restore the limits may lie that the backup lacks: a TTL of 30 s,
+   * and 30 s by which the clocks differ.
+   */
+  public static final long LOST_LIMITS_MILLIS = 60_000;
+
+  /**
    * The state of a worker id that has been leased at least once.
    *
    * @param lease the lease of the holder; null if the worker id is not leased

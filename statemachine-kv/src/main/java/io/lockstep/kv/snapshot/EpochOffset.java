@@ -1,5 +1,7 @@
 package io.lockstep.kv.snapshot;
 
+import static io.lockstep.kv.primitive.FirstValues.STAMP_LEAD_MILLIS;
+
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.watch.RevisionClock;
@@ -23,9 +25,6 @@ public final class EpochOffset {
 
   /** A sequence may use this many ids in the time of one revision. That lasts until 2112. */
   private static final long IDS_PER_REVISION = 256;
-
-  /** Covers the stamps that a leader reserves ahead, and a difference between the clocks. */
-  private static final long STAMP_LEAD_MILLIS = 10_000;
 
   /** 1 January 2025. No state is older, even if it does not contain its time. */
   private static final long EARLIEST_MILLIS = 1_735_689_600_000L;
@@ -116,11 +115,19 @@ public final class EpochOffset {
 
   /** Moves the next stamp of a sequence into the epoch; {@link Sequence#END} if none is left. */
   long stamp(long next) {
-    // Stamps follow the clock, so the unknown age of a state must not push them into the future.
-    long ageMillis = before.log().clock().isSet() ? wallMillis - sinceMillis : STAMP_LEAD_MILLIS;
     long byClock = (wallMillis + STAMP_LEAD_MILLIS) << Sequence.STAMP_COUNT_BITS;
-    long byAge = next + (ageMillis << Sequence.STAMP_COUNT_BITS);
+    long byAge = next + (ageMillis() << Sequence.STAMP_COUNT_BITS);
     return Math.min(Sequence.END, Math.max(byClock, byAge));
+  }
+
+  /** Moves the time of a worker id into the epoch. */
+  long workerMillis(long millis) {
+    return Math.max(wallMillis, millis + ageMillis());
+  }
+
+  /** The unknown age of a state must not push times into the future. */
+  private long ageMillis() {
+    return before.log().clock().isSet() ? wallMillis - sinceMillis : STAMP_LEAD_MILLIS;
   }
 
   /** Moves a number of which a cluster may use {@code scale} in the time of one revision. */

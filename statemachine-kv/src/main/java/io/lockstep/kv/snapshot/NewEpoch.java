@@ -69,8 +69,8 @@ import org.jspecify.annotations.Nullable;
  *       worker ids and claims of once-per-period work. Its renewals report the grants that it has
  *       lost.
  *   <li>Free worker ids that were leased before are put in quarantine, because the old cluster may
- *       have leased them since. Worker ids that were never leased are free at once, although the
- *       old cluster may have leased them since (see docs/how-to/back-up-and-restore.md).
+ *       have leased them since. The next holder of any worker id begins {@link
+ *       WorkerPool#LOST_LIMITS_MILLIS} after the restore, plus the lead of that id's time.
  *   <li>Sequences and fences continue above all old values. This includes sequences and fences that
  *       this state does not contain. An administrator can undo the leap of a sequence: see {@link
  *       Sequence#backupNext}.
@@ -417,17 +417,11 @@ public final class NewEpoch {
       long quarantineEnd = now + quarantineMillis(pool);
       for (int number = 0; number < pool.slots().size(); number++) {
         Slot slot = pool.slots().require(number);
+        long time = offset.workerMillis(slot.wallMillisMax(now));
+        long limit = Math.max(slot.limitMillis(), time + WorkerPool.LOST_LIMITS_MILLIS);
+        long until = slot.lease() == null ? Math.max(quarantineEnd, slot.reservedUntilMillis()) : 0;
         // Term 0: no leader of the new cluster has renewed the lease yet.
-        Slot after =
-            slot.lease() == null
-                ? slot.free(Math.max(quarantineEnd, slot.reservedUntilMillis()))
-                : new Slot(
-                    slot.lease(),
-                    slot.wallMillisMax(),
-                    slot.sinceMillis(),
-                    0,
-                    slot.limitMillis(),
-                    0);
+        Slot after = new Slot(slot.lease(), time, now, until, limit, 0);
         workers = workers.put(next.key(), workers.pool(next.key(), pool.bits()), number, after);
       }
     }
