@@ -71,6 +71,12 @@
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
+      <artifactId>service</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
       <artifactId>http-api</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -1,6 +1,7 @@
 package io.lockstep.service;
 
 import io.lockstep.kv.KvStateMachine;
+import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.AcquireRequests;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.AuthMode;
@@ -14,6 +15,7 @@ import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Server;
+import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.EntryKind;
@@ -38,6 +40,7 @@ import io.lockstep.raft.node.Timing;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.spi.Transport;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -62,7 +65,7 @@ final class CoordinatorFixture {
   /** The timing of all committed proposals. */
   Timing timing = new Timing(10, 20, 30, 40);
 
-  final KvStateMachine states = new KvStateMachine(this::published);
+  final KvStateMachine states;
   final Coordinator coordinator;
   Room room = Room.AMPLE;
   boolean shortOfMemory;
@@ -80,7 +83,7 @@ final class CoordinatorFixture {
   long confirmedClusterTimeMillis;
   private long index;
   long wallMillis = 1_000_000;
-  private long nonces = 100;
+  long nonces = 100;
 
   /** A proposal that has no result yet. */
   record Proposed(Bytes payload, ProposalCompletion<AppliedResult> completion) {
@@ -154,6 +157,12 @@ final class CoordinatorFixture {
   }
 
   CoordinatorFixture(CoordinatorOptions options, long quotaBytes, AuthMode initialAuthMode) {
+    this(options, quotaBytes, initialAuthMode, new SafetyRules());
+  }
+
+  CoordinatorFixture(
+      CoordinatorOptions options, long quotaBytes, AuthMode initialAuthMode, SafetyRules rules) {
+    states = new KvStateMachine(this::published, rules);
     coordinator =
         new Coordinator(
             new CoordinatorParts(
@@ -182,6 +191,14 @@ final class CoordinatorFixture {
                     () -> levelSupport),
                 new IdRules()),
             options);
+  }
+
+  /** Replaces the state with that of a snapshot. */
+  void install(List<Bytes> snapshot) throws IOException {
+    states.restore(Chunks.source(snapshot));
+    states.publish();
+    index = states.view().appliedIndex();
+    clusterTimeMillis = states.view().clusterTimeMillis();
   }
 
   private void published() {
