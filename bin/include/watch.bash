@@ -1,4 +1,5 @@
-# Starts the JVM of `lockstep watch`, which starts the commands of --exec: watch.bash JVM_COMMAND...
+# Starts the JVM of `lockstep watch`, `kv sync` or `register`, which starts the commands of --exec and
+# --check: watch.bash JVM_COMMAND...
 # bin/lockstep-cli sources this file.
 
 # The first process of a container inherits all orphans. Bash reaps them, and a JVM does not.

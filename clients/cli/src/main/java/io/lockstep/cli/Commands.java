@@ -13,6 +13,8 @@ import io.lockstep.cli.admin.RoleCommands;
 import io.lockstep.cli.admin.StatusCommand;
 import io.lockstep.cli.admin.TokenCommands;
 import io.lockstep.cli.admin.UserCommands;
+import io.lockstep.cli.agent.RegisterCommand;
+import io.lockstep.cli.agent.SyncCommand;
 import io.lockstep.cli.check.CheckCommand;
 import io.lockstep.cli.common.BaseCommand;
 import io.lockstep.cli.common.CallerBytes;
@@ -95,9 +97,11 @@ final class Commands {
           command("kv undo", UndoCommand.class),
           command("kv export", ExportCommand.class),
           command("kv import", ImportCommand.class),
+          command("kv sync", SyncCommand.class),
           command("txn", TxnCommand.class),
           command("watch", WatchCommand.class),
           command("changes", ChangesCommand.class),
+          command("register", RegisterCommand.class),
           command("locks", LocksCommand.class),
           command("locks show", ShowCommand.OfLock.class),
           command("locks history", GrantHistoryCommand.OfLock.class),

@@ -8,6 +8,7 @@ import io.lockstep.cli.common.ShellCommand;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiWatch;
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -22,12 +23,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Print each change of a key or another object, or run a command for it.",
-      "A line has the revision, the time, the author, the event, the name and the value. With"
-          + " -o json each line is one event with its exact value. If a node fails, the watch"
+      "A line has the revision, the time, the author, the event, the name and the value. With -o"
+          + " json each line is one event with its exact value. If a node fails, the watch"
           + " continues on another one. If the cluster no longer has the next changes, the event"
-          + " 'reset' comes, and then the whole state."
+          + " 'reset' comes, and then the whole state. With --initial and -o json, a line of the"
+          + " type 'synced' ends each state. To keep a file equal to a key, use 'lockstep kv sync'."
     },
-    footer = "Example: lockstep watch app/config --initial --exec 'cat > app.conf && ./reload'")
+    footer = "Example: lockstep watch deploy/version --exec 'logger -t deploy'")
 public final class WatchCommand extends ClusterCommand {
   enum Kind {
     KEY,
@@ -85,6 +87,14 @@ public final class WatchCommand extends ClusterCommand {
       converter = CallerBytes.Any.class)
   @Nullable String command;
 
+  @Option(
+      names = "--all-events",
+      description =
+          "Run the command of one key also for 'delete', 'expire' and 'reset'. These events have no"
+              + " value, so its input is empty. By default the watch skips them, and does not count"
+              + " them. The command of a prefix or of another kind gets all events.")
+  boolean allEvents;
+
   @Override
   protected int run() throws IOException, InterruptedException {
     String kindName = kind.name().toLowerCase(Locale.ROOT);
@@ -92,9 +102,13 @@ public final class WatchCommand extends ClusterCommand {
       Times times = Times.of(invocation());
       long left = count;
       while (left > 0) {
-        List<WatchedEvent> events = WatchedEvent.ofFrame(watch.next(), kindName);
-        for (int i = 0; i < events.size() && left > 0; i++, left--) {
-          handle(events.get(i), times);
+        Json frame = watch.next();
+        List<WatchedEvent> events = WatchedEvent.ofFrame(frame, kindName);
+        for (int i = 0; i < events.size() && left > 0; i++) {
+          left -= handle(events.get(i), times) ? 1 : 0;
+        }
+        if (left > 0 && frame.text("event").equals("state")) {
+          markEndOfState(frame.number("revision"));
         }
         output().flush();
       }
@@ -110,6 +124,9 @@ public final class WatchCommand extends ClusterCommand {
       throw CommandException.usage(
           (count < 1 ? "--count" : "--from") + " is too small: give at least 1");
     }
+    if (allEvents && command == null) {
+      throw CommandException.usage("--all-events needs a command: give one with --exec");
+    }
     if (name.isEmpty() && !prefix) {
       throw CommandException.usage("the name is empty: add --prefix to watch all names");
     }
@@ -117,11 +134,23 @@ public final class WatchCommand extends ClusterCommand {
         kindName, Bytes.of(name), prefix, initial, from == null ? 0 : from, previous);
   }
 
-  private void handle(WatchedEvent event, Times times) throws IOException, InterruptedException {
-    if (command != null) {
+  /** Returns false if it has skipped the event. */
+  private boolean handle(WatchedEvent event, Times times) throws IOException, InterruptedException {
+    String type = event.json().text("type");
+    if (command == null) {
+      output().line(output().isJson() ? event.json().toString() : event.line(times));
+    } else if (type.equals("put") || allEvents || prefix || kind != Kind.KEY) {
       execute(command, event);
     } else {
-      output().line(output().isJson() ? event.json().toString() : event.line(times));
+      output().note("skipped the event '" + type + "', which has no value: see --all-events");
+      return false;
+    }
+    return true;
+  }
+
+  private void markEndOfState(long revision) {
+    if (initial && command == null && output().isJson()) {
+      output().line(Json.object().put("revision", revision).put("type", "synced").toString());
     }
   }
 

@@ -5,11 +5,10 @@ import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.Text;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the user's check of a leader at intervals, and counts its failures in a row. */
-final class HealthCheck implements Watchdog {
+/** Runs the user's check of a service at intervals, and counts its failures in a row. */
+public final class HealthCheck implements Watchdog {
   private final ProcessBuilder command;
   private final Duration interval;
   private final Duration timeout;
@@ -17,6 +16,7 @@ final class HealthCheck implements Watchdog {
   private final Output output;
   private @Nullable Process running;
   private int failures;
+  private boolean hasPassed;
 
   /** The start of the running check, or the end of the last one. */
   private long sinceNanos = System.nanoTime();
@@ -50,7 +50,13 @@ final class HealthCheck implements Watchdog {
         : "its --check has failed " + Text.count(failures, "time") + " in a row";
   }
 
-  private void start() {
+  /** Advances as {@link #check} does. The result is false until a check has passed. */
+  public boolean isPassing() {
+    return check() == null && hasPassed;
+  }
+
+  /** Starts a check now. Otherwise the first one starts after an interval. */
+  public void start() {
     sinceNanos = System.nanoTime();
     try {
       running = command.start();
@@ -63,8 +69,11 @@ final class HealthCheck implements Watchdog {
   private void finish(@Nullable String failure) {
     close();
     sinceNanos = System.nanoTime();
-    failures = failure == null ? 0 : failures + 1;
-    if (failure != null) {
+    if (failure == null) {
+      failures = 0;
+      hasPassed = true;
+    } else if (failures < failuresMax) {
+      failures++;
       output.warn("the check " + failure + " (failure " + failures + " of " + failuresMax + ")");
     }
   }
@@ -72,10 +81,7 @@ final class HealthCheck implements Watchdog {
   @Override
   public void close() {
     if (running != null && running.isAlive()) {
-      // The shell ends first, or it would go on with its next command.
-      List<ProcessHandle> children = running.descendants().toList();
-      running.destroyForcibly();
-      children.forEach(ProcessHandle::destroyForcibly);
+      Processes.killWithChildren(running);
     }
     running = null;
   }

@@ -1,9 +1,10 @@
 package io.lockstep.cli.run;
 
 import java.io.IOException;
+import java.util.List;
 
 /** Signals processes without the guard. */
-final class Processes {
+public final class Processes {
   private Processes() {}
 
   /** Sends SIGCONT. Java cannot do that itself, so this needs a new process and a new thread. */
@@ -27,6 +28,13 @@ final class Processes {
     } catch (IOException noShell) {
       process.destroy();
     }
+  }
+
+  /** Kills a shell first, or it would go on with its next command, and then its descendants. */
+  public static void killWithChildren(Process shell) {
+    List<ProcessHandle> children = shell.descendants().toList();
+    shell.destroyForcibly();
+    children.forEach(ProcessHandle::destroyForcibly);
   }
 
   static void killTree(long pid) {
