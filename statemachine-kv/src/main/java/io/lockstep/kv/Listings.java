@@ -9,6 +9,7 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Sequence;
+import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.LeaseListing;
 import io.lockstep.kv.lease.LeasePreview;
 import io.lockstep.kv.lease.LeaseView;
@@ -49,6 +50,17 @@ public final class Listings {
   /** The first {@code max} grants of a lock that exists, in the order of their tickets. */
   public List<Grant> grants(LockName name, int max) {
     return state.locks().require(name).grants().first(max);
+  }
+
+  /** The grant of a lease that holds a lock. */
+  public Grant grant(LockName name, LeaseId lease) {
+    TicketId ticket = state.leases().require(lease).locks().require(name);
+    return state.locks().require(name).grants().require(ticket);
+  }
+
+  /** All locks that a ticket holds or waits for. */
+  public List<LockName> locksOf(TicketId ticket) {
+    return state.tickets().locksOf(ticket);
   }
 
   public MapCursor<Bytes, Latch> latches(Bytes from) {

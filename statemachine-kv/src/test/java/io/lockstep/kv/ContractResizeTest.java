@@ -173,6 +173,18 @@ class ContractResizeTest {
   }
 
   @Test
+  void resizeWithAConditionNeedsThatCount() {
+    group.join(4, "a");
+    group.resizeKeepingTasks(64);
+
+    assertEquals(
+        new Failure.CountDiffers(4, 64), cluster.apply(new Command.ResizeGroup(NAME, 8, true, 4)));
+    assertEquals(64, group.state().count());
+    cluster.apply(Result.Done.class, new Command.ResizeGroup(NAME, 8, false, 64));
+    assertEquals(8, group.state().count());
+  }
+
+  @Test
   void ninthLevelResizesOnlyIfTasksMayContinue() {
     TestGroup old = new TestGroup(new TestMachine());
     old.cluster.apply(new Command.RaiseLevel(Level.NINTH));

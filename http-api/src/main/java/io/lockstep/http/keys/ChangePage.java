@@ -54,6 +54,12 @@ public final class ChangePage {
   private final WorkMeter meter = new WorkMeter();
   private long bytes;
 
+  /** Whether the search continues after a full page, to count all changes. */
+  private boolean counts;
+
+  /** The selected changes for which the page had no room. */
+  private long omitted;
+
   /** The revision that the search is in. */
   private long revision;
 
@@ -87,10 +93,16 @@ public final class ChangePage {
     }
   }
 
+  /** If {@code wanted}, the response has the number of changes in this page and all later ones. */
+  ChangePage counting(boolean wanted) {
+    counts = wanted;
+    return this;
+  }
+
   /** Runs one step of the search. The last step sends the page. */
   public void search() {
     if (subject == null) {
-      send(false);
+      send();
       return;
     }
     long end = meter.units() + STEP_UNITS;
@@ -101,7 +113,7 @@ public final class ChangePage {
           revision = query.newestFirst() ? log.dataUpTo(revision) : log.dataFrom(revision);
         }
         if (revision < first || revision > last) {
-          send(false);
+          send();
           return;
         }
         unread = log.at(revision).events();
@@ -111,7 +123,7 @@ public final class ChangePage {
       for (; count < size && meter.units() < end; count++) {
         meter.search(1);
         if (!take(unread.get(query.newestFirst() ? size - 1 - count : count), subject)) {
-          send(true);
+          send();
           return;
         }
       }
@@ -120,20 +132,22 @@ public final class ChangePage {
     exchange.later(this::search);
   }
 
-  /** Adds the event to the page if it is selected. Returns false if the page has no room for it. */
+  /** Adds the event to the page if it is selected. Returns whether the search continues. */
   private boolean take(Event event, Subject selected) {
     if (selected.selects(event, meter)) {
       bytes += event.weightBytes(true);
       boolean tooLarge = bytes > exchange.loop().options().sizes().pageBytesMax();
       if (found.size() == query.limit() || tooLarge && !found.isEmpty()) {
-        return false;
+        omitted++;
+        return counts;
       }
       found.add(event);
     }
     return true;
   }
 
-  private void send(boolean more) {
+  private void send() {
+    boolean more = omitted > 0;
     JsonWriter json = exchange.json().begin().name("changes").beginArray();
     for (Event change : found) {
       KeyFields.write(
@@ -142,6 +156,9 @@ public final class ChangePage {
       json.end();
     }
     json.endArray().field("more", more);
+    if (counts) {
+      json.field("total", found.size() + omitted);
+    }
     if (subject != null) {
       subject.writeTotals(json);
     }

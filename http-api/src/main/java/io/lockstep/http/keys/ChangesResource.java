@@ -35,6 +35,7 @@ public final class ChangesResource {
     Bytes name = Keys.of(exchange);
     Query query = exchange.query();
     boolean prefix = query.flag("prefix");
+    boolean total = query.flag("total");
     ObjectKind kind = kindOf(query.text("kind"));
     ChangeQuery wanted = ChangeQuery.of(exchange);
     Consistency consistency = Consistency.of(query);
@@ -50,6 +51,7 @@ public final class ChangesResource {
                       view,
                       wanted,
                       subject(view, kind, readable(x.access().reader(view), kind, name)))
+                  .counting(total)
                   .search());
     } else {
       if (kind == ObjectKind.SHARD) {
@@ -63,7 +65,10 @@ public final class ChangesResource {
           exchange,
           consistency,
           new Need.OnName(kind, Verb.READ, name),
-          (x, view) -> new ChangePage(x, view, wanted, subject(view, kind, name::equals)).search());
+          (x, view) ->
+              new ChangePage(x, view, wanted, subject(view, kind, name::equals))
+                  .counting(total)
+                  .search());
     }
   }
 

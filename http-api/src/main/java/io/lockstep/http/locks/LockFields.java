@@ -1,18 +1,25 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.resource.Keys;
 import io.lockstep.kv.Listings;
+import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
+import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.LockView;
 import io.lockstep.kv.lock.PastGrant;
 import io.lockstep.kv.lock.SemaphoreView;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the fields of holders and waiters into responses. */
 final class LockFields {
@@ -46,9 +53,30 @@ final class LockFields {
 
   /** Writes a holder into an open object, with its user and the time since its grant. */
   static JsonWriter write(
-      JsonWriter json, Listings listings, HolderInfo holder, long heldMillis, boolean stale) {
-    writeUser(write(json, holder, stale), listings, holder.lease());
-    return json.field("held_for_ms", heldMillis);
+      JsonWriter json, Listings listings, Grant grant, long heldMillis, boolean stale) {
+    writeUser(write(json, listings.holder(grant), stale), listings, grant.lease());
+    json.field("held_for_ms", heldMillis);
+    return grant.ownsLease() ? json.field("own_lease", true) : json;
+  }
+
+  /**
+   * Writes the other locks of a grant for several locks.
+   *
+   * @param reader null for a client that may see all
+   */
+  static void writeOtherLocks(
+      JsonWriter json, LockName name, List<LockName> all, @Nullable Authorization reader) {
+    if (all.size() == 1) {
+      return;
+    }
+    json.field("lock_count", all.size()).name("acquired_with").beginArray();
+    for (LockName other : all) {
+      Need need = new Need.OnName(ObjectKind.LOCK, Verb.READ, other.text());
+      if (!other.equals(name) && (reader == null || reader.allows(need))) {
+        Keys.writeElement(json, other.text());
+      }
+    }
+    json.endArray();
   }
 
   /** Writes the field {@code user}, if the lease has an owner. */
@@ -63,8 +91,7 @@ final class LockFields {
   static void writeHolders(JsonWriter json, Listings listings, List<Grant> grants, boolean stale) {
     json.name("holders").beginArray();
     for (Grant grant : grants) {
-      write(json.begin(), listings, listings.holder(grant), listings.heldMillis(grant), stale)
-          .end();
+      write(json.begin(), listings, grant, listings.heldMillis(grant), stale).end();
     }
     json.endArray();
   }
@@ -123,6 +150,10 @@ final class LockFields {
     // A lease that is created with the grant will have the id of the ticket, and has an owner now.
     TicketId ticket = waiter.ticket();
     writeUser(json, listings, lease == null ? new LeaseId(ticket.index(), ticket.nonce()) : lease);
+    int locks = listings.locksOf(ticket).size();
+    if (locks > 1) {
+      json.field("lock_count", locks);
+    }
     if (waiter.disconnected()) {
       json.field("away", true);
     }

@@ -9,6 +9,7 @@ import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.LockView;
 import io.lockstep.kv.lock.PastGrant;
 import io.lockstep.kv.lock.SemaphoreView;
@@ -55,7 +56,10 @@ final class LockStatus {
     if (lock != null && holder != null) {
       json.field("mode", LockFields.text(lock.mode()));
       if (lock.mode() == LockMode.EXCLUSIVE) {
-        LockFields.write(json, listings, holder, lock.heldForMillis(), stale);
+        Grant grant = listings.grant(name, holder.lease());
+        LockFields.write(json, listings, grant, lock.heldForMillis(), stale);
+        LockFields.writeOtherLocks(
+            json, name, listings.locksOf(grant.ticket()), exchange.access().reader(view));
       } else {
         json.field("expires_in_ms", holder.expiresInMillis())
             .field("holder_count", lock.holderCount());
@@ -103,7 +107,8 @@ final class LockStatus {
     }
     JsonWriter json = exchange.json().begin().key("name", name.text()).field("state", "elected");
     json.content(election.value());
-    LockFields.write(json, listings, winner, election.heldForMillis(), stale)
+    Grant grant = listings.grant(name, winner.lease());
+    LockFields.write(json, listings, grant, election.heldForMillis(), stale)
         .field("queue_length", election.queueLength())
         .name("candidates")
         .beginArray();
@@ -132,7 +137,8 @@ final class LockStatus {
     if (semaphore != null) {
       for (SemaphoreView.PermitHolder holding : semaphore.holders()) {
         json.begin().field("permits", holding.permits());
-        LockFields.write(json, listings, holding.holder(), holding.heldForMillis(), stale).end();
+        Grant grant = listings.grant(name, holding.holder().lease());
+        LockFields.write(json, listings, grant, holding.heldForMillis(), stale).end();
       }
     }
     json.endArray()

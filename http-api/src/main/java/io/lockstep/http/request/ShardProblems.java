@@ -19,7 +19,7 @@ final class ShardProblems {
       case Failure.CountDiffers(int given, int count) ->
           Problem.of(
                   ProblemCode.COUNT_DIFFERS,
-                  "the group has %s shards, not %s: join with that count, or resize the group"
+                  "the group has %s shards, not %s: send that number, or resize the group"
                       .formatted(count, given))
               .with("given", given)
               .with("count", count);

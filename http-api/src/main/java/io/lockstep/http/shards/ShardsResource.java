@@ -85,10 +85,11 @@ public final class ShardsResource {
   public void resize(Exchange exchange, Bytes group, JsonBody json) {
     int count = json.numberIn("count", 1, ShardLimits.COUNT_MAX);
     boolean keepsTasks = json.bool("keep_tasks", false);
+    int ifCount = json.numberIn("if_count", 1, ShardLimits.COUNT_MAX, 0);
     json.finish();
     mutations.submit(
         exchange,
-        new Command.ResizeGroup(group, count, keepsTasks),
+        new Command.ResizeGroup(group, count, keepsTasks, ifCount),
         json,
         (x, applied, result) ->
             x.answer(

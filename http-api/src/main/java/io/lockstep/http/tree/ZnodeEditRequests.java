@@ -3,6 +3,7 @@ package io.lockstep.http.tree;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
+import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Creates, sets and deletes one persistent node. */
 public final class ZnodeEditRequests {
   private static final int NEW_PARENTS_MAX = 64;
+  private static final long ANY_REVISION = Long.MAX_VALUE;
 
   private final TreeBodies bodies;
   private final Mutations mutations;
@@ -50,6 +52,7 @@ public final class ZnodeEditRequests {
           submit(
               exchange,
               path,
+              ANY_REVISION,
               json,
               reader -> {
                 reader.requireRole(Action.CREATE, path);
@@ -79,6 +82,7 @@ public final class ZnodeEditRequests {
   public void set(Exchange exchange) {
     String path = begin(exchange);
     int version = version(exchange);
+    long seen = exchange.query().number("preview_revision", 1, Query.EXACT_MAX, ANY_REVISION);
     bodies.read(
         exchange,
         json -> {
@@ -100,6 +104,7 @@ public final class ZnodeEditRequests {
           submit(
               exchange,
               path,
+              seen,
               json,
               reader -> {
                 requireValid(reader, acl);
@@ -112,7 +117,7 @@ public final class ZnodeEditRequests {
     exchange.refuseBody();
     String path = begin(exchange);
     TreeStep step = new TreeStep.Delete(path, version(exchange));
-    submit(exchange, path, JsonBody.parse(Bytes.EMPTY), _ -> List.of(step));
+    submit(exchange, path, ANY_REVISION, JsonBody.parse(Bytes.EMPTY), _ -> List.of(step));
   }
 
   private static void requireValid(TreeReader reader, @Nullable List<AclEntry> acl) {
@@ -132,7 +137,11 @@ public final class ZnodeEditRequests {
   }
 
   private void submit(
-      Exchange exchange, String path, JsonBody body, Function<TreeReader, List<TreeStep>> plan) {
+      Exchange exchange,
+      String path,
+      long seenRevision,
+      JsonBody body,
+      Function<TreeReader, List<TreeStep>> plan) {
     TreeReader.read(
         reads,
         exchange,
@@ -142,7 +151,7 @@ public final class ZnodeEditRequests {
           steps.forEach(step -> reader.requireRole(Action.of(step), step.path()));
           mutations.submit(
               exchange,
-              reader.edit(path, Long.MAX_VALUE, steps),
+              reader.edit(path, seenRevision, steps),
               body,
               (x, applied, _) ->
                   x.answer(

@@ -51,6 +51,8 @@ class NinthLevelRefusalsTest {
     post("/v1/shards/orders:join", "{'worker':'a','count':2,'ttl':'1h'}");
 
     assertLevelTooLow(post("/v1/shards/orders:resize", "{'count':3}"));
+    assertLevelTooLow(
+        post("/v1/shards/orders:resize", "{'count':3,'keep_tasks':true,'if_count':2}"));
     assertEquals(200, post("/v1/shards/orders:resize", "{'count':3,'keep_tasks':true}").status());
   }
 

@@ -63,6 +63,7 @@ final class ShardScript {
     post(422, ":drain", "{'workers':" + Collections.nCopies(1_001, "'a'") + "}");
     request(200, "GET", "/v1/shards?problems");
     post(200, ":resize", "{'count':5}");
+    post(409, ":resize", "{'count':6,'if_count':4}");
     post(404, ":remove", "{'worker':'c'}");
     post(200, ":remove", "{'worker':'b'}");
     request(409, "DELETE", GROUP);

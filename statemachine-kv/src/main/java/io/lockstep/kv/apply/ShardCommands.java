@@ -151,6 +151,9 @@ final class ShardCommands {
   }
 
   private static Result resize(Draft draft, ShardGroup group, Command.ResizeGroup resize) {
+    if (resize.ifCount() > 0 && resize.ifCount() != group.count()) {
+      return new Failure.CountDiffers(resize.ifCount(), group.count());
+    }
     int count = resize.count();
     // A return to the count of the present grants ends the wait of an earlier resize.
     int previous =

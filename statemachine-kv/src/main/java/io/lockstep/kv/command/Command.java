@@ -661,8 +661,14 @@ public sealed interface Command {
    * grants none until they have.
    *
    * @param keepsTasks whether only the surplus shards must be released, and no grant waits for that
+   * @param ifCount the number of shards that the group must have; 0 for any
    */
-  record ResizeGroup(Bytes group, int count, boolean keepsTasks) implements OfShards, Audited {}
+  record ResizeGroup(Bytes group, int count, boolean keepsTasks, int ifCount)
+      implements OfShards, Audited {
+    public ResizeGroup(Bytes group, int count, boolean keepsTasks) {
+      this(group, count, keepsTasks, 0);
+    }
+  }
 
   /**
    * Asks a worker to release all its shards, and stops extending its lease. If the worker is away,

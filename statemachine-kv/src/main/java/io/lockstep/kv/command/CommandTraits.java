@@ -272,7 +272,7 @@ public record CommandTraits(
               .from(FIFTH, c.options().hasDelays());
       case Command.ResizeGroup c ->
           row(14, FOURTH, WRITE, CONFIGURES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c)
-              .from(TENTH, !c.keepsTasks());
+              .from(TENTH, !c.keepsTasks() || c.ifCount() > 0);
       case Command.ReleaseShards _ ->
           row(14, FOURTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.RemoveWorker c ->

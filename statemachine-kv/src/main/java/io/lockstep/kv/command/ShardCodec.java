@@ -20,6 +20,7 @@ public final class ShardCodec {
   private static final int GIVE_BACK = 136;
   private static final int DRAIN = 137;
   private static final int RESIZE = 138;
+  private static final int RESIZE_IF_COUNT = 139;
 
   static final int JOINED = 210;
   static final int RELEASED = 211;
@@ -50,7 +51,10 @@ public final class ShardCodec {
         out.varint(shards.size());
         shards.forEach(shard -> out.varint(shard.shard()).varint(shard.token()));
       }
-      case Command.ResizeGroup(Bytes group, int count, boolean keepsTasks) ->
+      case Command.ResizeGroup(Bytes group, int count, boolean keepsTasks, int ifCount)
+          when ifCount > 0 ->
+          out.u8(RESIZE_IF_COUNT).bytes(group).varint(count).bool(keepsTasks).varint(ifCount);
+      case Command.ResizeGroup(Bytes group, int count, boolean keepsTasks, _) ->
           out.u8(keepsTasks ? RESIZE_KEEPING_TASKS : RESIZE).bytes(group).varint(count);
       case Command.RemoveWorker(Bytes group, String worker) ->
           out.u8(REMOVE_WORKER).bytes(group).text(worker);
@@ -83,6 +87,7 @@ public final class ShardCodec {
       case RELEASE -> new Command.ReleaseShards(in.bytes(), FieldCodec.leaseId(in), tokens(in));
       case RESIZE, RESIZE_KEEPING_TASKS ->
           new Command.ResizeGroup(in.bytes(), count(in), tag == RESIZE_KEEPING_TASKS);
+      case RESIZE_IF_COUNT -> new Command.ResizeGroup(in.bytes(), count(in), in.bool(), count(in));
       case REMOVE_WORKER -> new Command.RemoveWorker(in.bytes(), worker(in));
       case DELETE -> new Command.DeleteGroup(in.bytes());
       case GIVE_BACK -> new Command.GiveBackShards(in.bytes(), FieldCodec.leaseId(in), failed(in));
