@@ -299,14 +299,16 @@ class ConsoleChangesTest extends ConsoleTestBase {
       createKey("once");
       page.awaitText("dialog .problem", "The key exists");
       assertEquals(200, http.call("DELETE", "/v1/kv/once", "").status());
+      page.click("Overwrite");
+      page.awaitText("dialog .problem", "Somebody has deleted the key");
       proxy.loseNextResponseToAWrite();
       page.click("Save");
       page.awaitText("dialog .problem", "status 502", "may have been applied");
       assertEquals("v", valueOf("once"));
       page.confirm("Save");
       List<String> keys = List.copyOf(proxy.idempotencyKeys);
-      assertEquals(List.of(keys.get(0), keys.get(1), keys.get(1)), keys);
-      assertNotEquals(keys.get(0), keys.get(1));
+      assertEquals(List.of(keys.get(0), keys.get(1), keys.get(2), keys.get(2)), keys);
+      assertNotEquals(keys.get(0), keys.get(2));
     }
   }
 }

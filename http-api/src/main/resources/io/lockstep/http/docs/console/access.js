@@ -1,5 +1,5 @@
 // The parts that the views of users and roles share.
-import { get, nameUrl, Problem } from "./api.js";
+import { getIfExists, nameUrl, Problem } from "./api.js";
 import { useSession } from "./live.js";
 import { fromText } from "./names.js";
 import { link } from "./route.js";
@@ -21,7 +21,7 @@ export const useMayManage = () => useSession().may.any("user", "admin");
  * routes have no conditions, so a change between this read and the write stays unnoticed.
  */
 export async function requireUnchanged(target, field, seen, valueOf = (object) => object[field]) {
-  const present = await get(target).catch((problem) => (problem.status === 404 ? undefined : Promise.reject(problem)));
+  const present = (await getIfExists(target)) ?? undefined;
   if (JSON.stringify(present && valueOf(present)) !== JSON.stringify(seen)) {
     const detail = seen ? `the ${field} have changed since you opened this dialog` : "this name exists already";
     throw new Problem(409, { detail: `${detail}, so nothing was saved` });

@@ -1,5 +1,6 @@
 // Sends requests to the node that served the page. The token stays in this tab, and goes only there.
 import { fromText, hex, percentEncode, toArray, toBase64Url } from "./names.js";
+import { describe } from "./problems.js";
 
 /** Longer than the deadline of the node, so that the node can say what went wrong. */
 const ANSWER_MILLIS = 10_000;
@@ -29,7 +30,7 @@ export const digest = {
 /** An error response. The status is 0 if the node did not answer. */
 export class Problem extends Error {
   constructor(status, body) {
-    super(body.detail ?? `the request failed with status ${status}`);
+    super(describe(body) ?? `the request failed with status ${status}`);
     this.status = status;
     this.body = body;
   }
@@ -85,9 +86,12 @@ export const get = async (target, options) => JSON.parse((await request(target, 
 /** Reads the state of this node, which needs no leader. The header of the page shows its age. */
 export const read = (target) => get(`${target}${target.includes("?") ? "&" : "?"}consistency=stale`);
 
-/** As read, but returns null for an object that does not exist. */
-export const readIfExists = (target) =>
-  read(target).catch((problem) => (problem.status === 404 ? null : Promise.reject(problem)));
+/** An ended lease has the status 410. */
+const nullIfAbsent = (problem) => ([404, 410].includes(problem.status) ? null : Promise.reject(problem));
+
+/** As get and read, but they return null for an object that does not exist. */
+export const getIfExists = (target) => get(target).catch(nullIfAbsent);
+export const readIfExists = (target) => read(target).catch(nullIfAbsent);
 
 /** `crypto.randomUUID` is missing on pages without TLS. */
 const randomKey = () => Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => hex(String.fromCharCode(byte))).join("");
@@ -96,10 +100,12 @@ const randomKey = () => Array.from(crypto.getRandomValues(new Uint8Array(16)), (
  * Returns the function with which one dialog makes changes. The body is JSON, or bytes if `type`
  * is given. The function returns the response when this node shows the change. A change keeps its
  * idempotency key until the cluster has decided it, so the user can safely repeat it.
+ *
+ * `undecided` of the function has these keys. `mayHaveChanged` is false while the node has refused each request.
  */
 export function changeSender() {
   const undecided = new Map();
-  return async (method, target, body, type) => {
+  async function send(method, target, body, type) {
     const content = type ? body : JSON.stringify(body);
     const change = JSON.stringify([method, target, type, content]);
     const key = WITHOUT_KEY.test(target) ? undefined : (undecided.get(change) ?? randomKey());
@@ -108,7 +114,9 @@ export function changeSender() {
     try {
       response = await request(target, { method, headers, body: type ? toArray(content) : content });
     } catch (problem) {
-      const unknown = problem.body?.outcome === "unknown";
+      // With a refused token, the node cannot tell a first attempt from a retry. This attempt has changed nothing.
+      const unknown = problem.body?.outcome === "unknown" && problem.status !== 401;
+      send.mayHaveChanged ||= unknown;
       if (key && unknown) {
         undecided.set(change, key);
         problem.message += ". The change may have been applied. Repeat it to find out: the cluster applies it only once";
@@ -116,11 +124,14 @@ export function changeSender() {
         problem.message += ". The change may have been applied: look before you repeat it";
       } else if (problem.status < 500 && problem.status !== 429) {
         undecided.delete(change);
+        problem.message += problem.body.outcome === "applied" ? ". An earlier attempt has made the change" : "";
       }
       throw problem;
     }
+    send.mayHaveChanged = true;
     // The change has succeeded even if this wait fails. A later refresh then shows it.
     await request(url("/v1/auth", { min_revision: response.headers.get("Lockstep-Revision") })).catch(() => {});
     return JSON.parse(response.text || "null");
-  };
+  }
+  return Object.assign(send, { undecided, mayHaveChanged: false });
 }

@@ -3,7 +3,7 @@ import { keyUrl, read } from "./api.js";
 import { command, CommandLine } from "./command.js";
 import { Action } from "./dialog.js";
 import { Diff } from "./diff.js";
-import { fullTime, roundedUp, time } from "./format.js";
+import { count, fullTime, roundedUp, time } from "./format.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf, commonFolder, visible } from "./names.js";
 import { whyEmpty } from "./permissions.js";
@@ -12,6 +12,9 @@ import { keyLink, link } from "./route.js";
 import { Badge, Card, Filter, html, Loaded, Name, Note, Pages, Tabs } from "./ui.js";
 
 const ROWS_MAX = 50;
+
+/** To count, the node searches the whole period. So the page asks less often than for the list. */
+const TOTAL_TICKS = 5;
 
 const PERIODS = { "15m": "15 min", "1h": "1 hour", "24h": "24 hours", all: "All" };
 
@@ -22,7 +25,7 @@ export async function readChanges(key, query, limit) {
     ...change,
     key: bytesOf(change, "key"),
     value: bytesOf(change, "value"),
-    previous: change.previous && bytesOf(change.previous, "value"),
+    previous: change.previous && { ...change.previous, value: bytesOf(change.previous, "value") },
   }));
   return { ...page, changes };
 }
@@ -63,7 +66,7 @@ function Timeline({ changes, prefix }) {
           </div>
           ${changes.map((change) => html`
             <div class="event" key=${change.key}><${What} change=${change} /><${Name} name=${change.key} href=${keyLink(change.key)} /></div>
-            <${Diff} before=${change.previous} after=${change.value} />`)}
+            <${Diff} before=${change.previous?.value} after=${change.value} />`)}
         </li>`)}
     </ol>`;
 }
@@ -89,6 +92,12 @@ export function LatestChanges({ prefix, limit, withValues }) {
     <//>`;
 }
 
+function Total({ prefix, period }) {
+  const version = Math.floor(useSession().tick / TOTAL_TICKS);
+  const { data } = useLive(() => readChanges(prefix, { prefix: true, since_time: period, total: true }, 1), [prefix, period], version);
+  return data && count(data.total, "change");
+}
+
 export function Changes({ route: { name: prefix, query } }) {
   const { may, revision, hasLeader } = useSession();
   const since = Object.hasOwn(PERIODS, query.since) ? query.since : "15m";
@@ -106,6 +115,7 @@ export function Changes({ route: { name: prefix, query } }) {
   return html`
     <div class="title">
       <h1>Changes</h1>
+      <small id="total">${query.after || live.data?.next ? html`<${Total} prefix=${prefix} period=${period} />` : live.data && count(changes.length, "change")}</small>
       <${Filter} name="Keys that start with" value=${prefix} linkTo=${(prefix) => link("changes", prefix, { since })} />
       <${Tabs} name="Period" options=${periods} />
       ${period && changes.length > 0 && mayRevert(may, scope) &&

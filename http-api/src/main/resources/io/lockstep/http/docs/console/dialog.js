@@ -1,9 +1,9 @@
 // Asks for a confirmation before an action.
-import { changeSender } from "./api.js";
+import { changeSender, Problem } from "./api.js";
 import { CommandLine } from "./command.js";
 import { useLayoutEffect, useMemo, useRef, useState } from "./lib/hooks.js";
-import { useSession } from "./live.js";
-import { Failure, html } from "./ui.js";
+import { useLive, useSession } from "./live.js";
+import { Failure, html, Warning } from "./ui.js";
 
 /**
  * A button that opens the dialog `dialog`. The dialog keeps the data of that moment, so the action
@@ -17,13 +17,19 @@ export function Action({ dialog, danger, name, children }) {
       onClick=${() => openDialog(dialog())}>${children}</button>`;
 }
 
-/** A modal dialog. `element` is a reference that gets its element. */
-export function Modal({ title, element, onSubmit, children }) {
+/** A modal dialog. `element` is a reference that gets its element. `onEscape` gets the events that would close it. */
+export function Modal({ title, element, onSubmit, onInput, onEscape, children }) {
   const { openDialog } = useSession();
   useLayoutEffect(() => element.current.showModal(), []);
+  useLayoutEffect(() => {
+    // A browser does not let the page prevent a second event "cancel". The focus can be outside the dialog.
+    const onKey = (event) => event.key === "Escape" && onEscape?.(event);
+    addEventListener("keydown", onKey);
+    return () => removeEventListener("keydown", onKey);
+  });
   return html`
-    <dialog ref=${element} aria-labelledby="dialog-title" onClose=${() => openDialog(null)}>
-      <form onSubmit=${onSubmit}>
+    <dialog ref=${element} aria-labelledby="dialog-title" onCancel=${onEscape} onClose=${() => openDialog(null)}>
+      <form onSubmit=${onSubmit} onInput=${onInput}>
         <h2 id="dialog-title">${title}</h2>
         ${children}
       </form>
@@ -31,22 +37,62 @@ export function Modal({ title, element, onSubmit, children }) {
 }
 
 /**
+ * The state that a dialog shows, as the `preview` of Confirm. `load` returns only the facts that the
+ * dialog names, or null if the object is gone.
+ */
+export function usePreview(load) {
+  const [round, setRound] = useState(0);
+  const live = useLive(load, [round], 0);
+  return { ...live, reload: () => setRound(round + 1), hasChanged: async () => JSON.stringify(await load()) !== JSON.stringify(live.data) };
+}
+
+const isConflict = ({ status, body }) => [404, 409, 412].includes(status) && body.code !== "level-too-low";
+
+const CHANGED = "this has changed since you opened the dialog, so nothing was done. Check the new preview";
+
+/**
  * A dialog whose children name the consequence of a change. `run` makes the change with the function
  * that it gets. `done` reports it, as a text or a function of the result; or `next` returns a dialog
- * that shows the result. `conflict` replaces the message of the node if the object has changed meanwhile.
+ * that shows the result. The change is sent only if `preview` is still true.
+ *
+ * `conflict` replaces the message of the node if the object has changed meanwhile. It is a text, or
+ * an asynchronous function of the problem that returns one.
  */
-export function Confirm({ title, verb, danger, line, ready = true, run, done, next, conflict, onConflict, children }) {
+export function Confirm({ title, verb, danger, line, preview, ready = true, run, done, next, conflict = preview && CHANGED, onConflict = preview?.reload, children }) {
   const { openDialog, announce, refresh } = useSession();
   const element = useRef();
   const send = useMemo(changeSender, []);
-  const [{ running, problem }, setState] = useState({});
+  const [{ running, problem, asksToDiscard }, setState] = useState({});
+  const hasDraft = useRef(false);
+  const enabled = !running && ready && (!preview || Boolean(preview.data));
+  async function fail(failure) {
+    if (failure.status === 401) {
+      const outcome = send.mayHaveChanged ? "An earlier request may have made changes: sign in and look" : "Nothing has changed";
+      announce(`You are no longer signed in. ${outcome}.`);
+      element.current?.close();
+      return;
+    }
+    const changed = conflict && isConflict(failure);
+    const message = !changed ? failure.message : typeof conflict === "function" ? await conflict(failure) : conflict;
+    setState({ problem: { message } });
+    if (changed) {
+      onConflict?.();
+    }
+    if (!element.current) {
+      announce(`${title} Failed: ${message}.`);
+    }
+  }
   async function submit(event) {
     event.preventDefault();
-    if (running || !ready) {
+    if (!enabled) {
       return;
     }
     setState({ running: true });
     try {
+      // An attempt without an answer may itself have changed the object.
+      if (send.undecided.size === 0 && (await preview?.hasChanged())) {
+        throw new Problem(409, { detail: CHANGED });
+      }
       const result = await run(send);
       if (next) {
         openDialog(next(result));
@@ -55,26 +101,34 @@ export function Confirm({ title, verb, danger, line, ready = true, run, done, ne
         element.current?.close();
       }
     } catch (failure) {
-      const changed = conflict && [409, 412].includes(failure.status) && failure.body.code !== "level-too-low";
-      const message = changed ? conflict : failure.message;
-      setState({ problem: { message } });
-      if (changed) {
-        onConflict?.();
-      }
-      if (!element.current) {
-        announce(`${title} Failed: ${message}.`);
-      }
+      await fail(failure);
     }
     refresh();
   }
+  const ask = (asksToDiscard) => setState((state) => ({ ...state, asksToDiscard }));
+  function onEscape(event) {
+    if (hasDraft.current) {
+      event.preventDefault();
+      ask(true);
+    }
+  }
+  function onInput() {
+    hasDraft.current = true;
+    if (asksToDiscard) {
+      ask(false);
+    }
+  }
+  const close = () => element.current.close();
   return html`
-    <${Modal} title=${title} element=${element} onSubmit=${submit}>
+    <${Modal} title=${title} element=${element} onSubmit=${submit} onInput=${onInput} onEscape=${onEscape}>
       ${children}
       <${CommandLine} line=${line} />
       ${problem && html`<${Failure} problem=${problem} />`}
-      <footer>
-        <button type="button" onClick=${() => element.current.close()}>Cancel</button>
-        <button class=${danger ? "primary danger" : "primary"} disabled=${running || !ready}>${verb}</button>
+      ${asksToDiscard && html`<${Warning}>Discard what you have entered?<//>`}
+      <footer ref=${(footer) => asksToDiscard && footer?.scrollIntoView({ block: "nearest" })}>
+        ${asksToDiscard && html`<button type="button" onClick=${() => ask(false)}>Keep editing</button>`}
+        <button type="button" onClick=${close}>${asksToDiscard ? "Discard" : "Cancel"}</button>
+        <button class=${danger ? "primary danger" : "primary"} disabled=${!enabled}>${verb}</button>
       </footer>
     <//>`;
 }

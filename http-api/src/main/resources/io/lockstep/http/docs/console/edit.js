@@ -1,10 +1,10 @@
 // Writes or deletes one key, only if it is still at the revision that the user has seen.
-import { keyUrl } from "./api.js";
+import { get, getIfExists, keyUrl } from "./api.js";
 import { fitsCommandLine, keyCommand } from "./command.js";
 import { Confirm } from "./dialog.js";
 import { Diff } from "./diff.js";
 import { useMemo, useState } from "./lib/hooks.js";
-import { fromText, hex, label, toText, visible } from "./names.js";
+import { bytesOf, fromText, hex, label, toText, visible } from "./names.js";
 import { keyLink } from "./route.js";
 import { html, Input, Warning } from "./ui.js";
 import { indentJson, plainText } from "./value.js";
@@ -34,6 +34,41 @@ export function editorFor(bytes) {
   return { name: "Value, as pairs of hex digits", text: Array.from(bytes, (byte) => hex(byte)).join(" "), parse };
 }
 
+/** The field for the text of `editor`. `value` is what the editor has parsed. */
+export const ValueField = ({ editor, text, value, onChange }) => html`
+  <label>${editor.name}
+    <textarea rows="8" spellcheck=${false} value=${text} aria-invalid=${value === null} onInput=${(event) => onChange(event.target.value)} />
+  </label>
+  ${value === null && html`<${Warning}>This is not hex. Write each byte as two of the digits 0 to 9 and a to f.<//>`}`;
+
+/** Enter in the name of a new object leads to its value, and does not save an empty one. */
+export function enterLeadsToValue(event) {
+  if (event.key === "Enter" && !event.isComposing) {
+    event.preventDefault();
+    event.target.form.querySelector("textarea").focus();
+  }
+}
+
+/** Reads a key with `read`; null if it does not exist. */
+export async function readKey(read, name) {
+  const key = await read(keyUrl("/v1/kv/", name));
+  return key && { ...key, value: bytesOf(key, "value") };
+}
+
+/** Reads a key after a refused change, and says what has happened to it. `current` is undefined if the read fails. */
+async function readConflict(name) {
+  try {
+    const current = await readKey(getIfExists, name);
+    if (current) {
+      return { current, cause: "somebody has changed the key" };
+    }
+    const { changes } = await get(keyUrl("/v1/changes/", name, { order: "newest", limit: 1 }));
+    return { current, cause: { expire: "the key has expired", delete: "somebody has deleted the key" }[changes[0]?.type] ?? "the key is gone" };
+  } catch {
+    return { cause: "the key has changed or ended" };
+  }
+}
+
 /** Returns why the value is not JSON, if its type or the value that it replaces is JSON. */
 function jsonError(value, type, replaced) {
   const expected = /^[^;]*[/+]json\s*(;|$)/i.test(type ?? "") || (replaced !== undefined && indentJson(toText(replaced) ?? "") !== null);
@@ -55,60 +90,88 @@ function putCommand(key, value, options) {
 }
 
 /**
- * Edits the key `current`, or restores its earlier version `restored`. Without both it creates a
- * key, and `name` is the start of that key.
+ * Edits the key `opened`, or restores its earlier version `restored`. Without both it creates a
+ * key, and `name` is the start of that key. After a conflict, it saves on top of the other value.
  */
-export function Edit({ name, current, restored }) {
-  const source = restored ?? current;
+export function Edit({ name, current: opened, restored }) {
+  const source = restored ?? opened;
   const editor = useMemo(() => editorFor(source?.value ?? ""), []);
   const [text, setText] = useState(editor.text);
   const [key, setKey] = useState(name);
+  const [found, setFound] = useState();
+  const hasConflict = found?.key === key;
+  const current = hasConflict ? found.current : opened;
   const value = useMemo(() => editor.parse(text), [text]);
   const revision = current?.mod_revision ?? 0;
   const keepLease = Boolean(current?.lease);
-  const type = source?.content_type;
+  const type = (restored ?? current ?? opened)?.content_type;
+  const losesLease = !keepLease && Boolean(restored?.lease || (!current && opened?.lease));
   const [typedTtl, setTtl] = useState("");
-  const ttl = fromText(typedTtl.trim());
-  const losesLease = Boolean(restored?.lease) && !keepLease;
-  const notJson = useMemo(() => jsonError(value, type, restored ? undefined : current?.value), [value]);
-  const verb = losesLease && !ttl ? "Save as permanent" : notJson ? "Save anyway" : "Save";
+  const ttl = losesLease ? fromText(typedTtl.trim()) : "";
+  const notJson = useMemo(() => jsonError(value, type, restored ? undefined : current?.value), [value, current]);
+  const overwrites = hasConflict && Boolean(current);
+  const verb = overwrites ? "Overwrite" : losesLease && !ttl ? "Save as permanent" : notJson ? "Save anyway" : "Save";
   async function run(send) {
     await send("PUT", keyUrl("/v1/kv/", key, { if_revision: revision, keep_lease: keepLease, ttl }), value, type ?? TEXT);
     if (!source) {
       location.assign(keyLink(key));
     }
   }
+  async function conflict() {
+    const other = await readConflict(key);
+    if (other.current !== undefined) {
+      setFound({ key, current: other.current });
+    }
+    return `${current ? `${other.cause} since you opened it` : "the key exists"}, so nothing was saved`;
+  }
   return html`
-    <${Confirm} title=${source ? `${restored ? "Restore" : "Edit"} ${label(name)}` : "New key"} verb=${verb}
-      ready=${key !== "" && value !== null && value !== current?.value} run=${run} done="Saved ${label(key)}."
-      line=${putCommand(key || "KEY", value, { "if-revision": revision, "keep-lease": keepLease, ttl, "content-type": type })}
-      conflict=${current ? "somebody has changed the key since you opened it, so nothing was saved. Copy your text, and open the key again" : "the key exists, so nothing was saved"}>
+    <${Confirm} title=${source ? `${restored ? "Restore" : "Edit"} ${label(name)}` : "New key"} verb=${verb} danger=${overwrites}
+      ready=${key !== "" && value !== null && value !== current?.value} run=${run} done="Saved ${label(key)}." conflict=${conflict}
+      line=${putCommand(key || "KEY", value, { "if-revision": revision, "keep-lease": keepLease, ttl, "content-type": type })}>
       ${!source && html`
-        <label>Key <input required spellcheck=${false} defaultValue=${toText(name) ?? ""} onInput=${(event) => setKey(fromText(event.target.value))} /></label>`}
-      <label>${editor.name}
-        <textarea rows="8" spellcheck=${false} value=${text} aria-invalid=${value === null} onInput=${(event) => setText(event.target.value)} />
-      </label>
+        <label>Key${" "}
+          <input required spellcheck=${false} defaultValue=${toText(name) ?? ""} onKeyDown=${enterLeadsToValue} onInput=${(event) => setKey(fromText(event.target.value))} />
+        </label>`}
+      <${ValueField} editor=${editor} text=${text} value=${value} onChange=${setText} />
       ${notJson && html`<${Warning}>This value is not valid JSON, so clients may fail to read it: ${notJson}.<//>`}
       ${losesLease && html`
         <${Warning}>
-          This version had a lease or a time to live, and the restored key does not get it back.${" "}
+          This version had a lease or a time to live, and the saved key does not get it back.${" "}
           ${ttl ? "The key expires after the time below, and no client renews it." : "The key stays until somebody deletes it, even if the instance that wrote it is gone."}
         <//>
         <${Input} title="Time to live, such as 10m. Leave it empty for a permanent key" value=${typedTtl} onChange=${setTtl} />`}
+      ${overwrites && html`<${Rival} author=${current.author} before=${opened?.value} after=${current.value} />`}
       ${current && value !== null && html`<${Diff} before=${current.value} after=${value} />`}
       <p>
         Clients that read or watch the key get this value at once.${" "}
         ${current ? `Saving fails if the key has changed since revision ${revision}.` : "Saving fails if the key exists."}
         ${keepLease && " The key stays on its lease."}
+        ${current && current.content_type !== type && ` Its type becomes ${visible(type ?? "text")}.`}
       </p>
     <//>`;
 }
 
-export const Delete = ({ name, current }) => html`
-  <${Confirm} title="Delete ${label(name)}?" verb="Delete" danger done="Deleted ${label(name)}."
-    line=${keyCommand("kv delete", [name], { "if-revision": current.mod_revision })}
-    run=${(send) => send("DELETE", keyUrl("/v1/kv/", name, { if_revision: current.mod_revision }))}
-    conflict="somebody has changed the key since you opened it, so nothing was deleted">
-    <p>Clients that read or watch the key see at once that it is gone. You can restore the value until its history is compacted.</p>
-    <${Diff} before=${current.value} />
-  <//>`;
+/** The change that has caused a conflict. The difference to the user's value follows it. */
+export const Rival = ({ author, before, after }) => html`
+  <p>The change of <b>${author ? visible(author) : "the other client"}</b>:</p>
+  <${Diff} before=${before} after=${after} />
+  <p>Your value replaces theirs:</p>`;
+
+export function Delete({ name, current: opened }) {
+  const [current, setCurrent] = useState(opened);
+  async function conflict() {
+    const other = await readConflict(name);
+    if (other.current !== undefined) {
+      setCurrent(other.current);
+    }
+    return `${other.cause} since you opened it, so nothing was deleted`;
+  }
+  return html`
+    <${Confirm} title="Delete ${label(name)}?" verb="Delete" danger ready=${Boolean(current)} done="Deleted ${label(name)}." conflict=${conflict}
+      line=${current && keyCommand("kv delete", [name], { "if-revision": current.mod_revision })}
+      run=${(send) => send("DELETE", keyUrl("/v1/kv/", name, { if_revision: current.mod_revision }))}>
+      ${current && html`
+        <p>Clients that read or watch the key see at once that it is gone. You can restore the value until its history is compacted.</p>
+        <${Diff} before=${current.value} />`}
+    <//>`;
+}

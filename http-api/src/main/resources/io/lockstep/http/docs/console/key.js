@@ -1,38 +1,38 @@
 // One key: its value, its author and its history.
-import { keyUrl, readIfExists } from "./api.js";
+import { readIfExists } from "./api.js";
 import { Author, historyStart, readChanges, What } from "./changes.js";
 import { CommandLine, keyCommand } from "./command.js";
 import { Action } from "./dialog.js";
 import { Diff } from "./diff.js";
-import { Delete, Edit } from "./edit.js";
+import { Delete, Edit, readKey } from "./edit.js";
 import { time } from "./format.js";
 import { useState } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
-import { bytesOf, fromText, visible } from "./names.js";
+import { fromText, visible } from "./names.js";
 import { link } from "./route.js";
 import { Card, Facts, html, Loaded, Name, Note } from "./ui.js";
 import { Value } from "./value.js";
 
 const HISTORY_STEP = 20;
 
-async function readKey(name) {
-  const key = await readIfExists(keyUrl("/v1/kv/", name));
-  return key && { ...key, value: bytesOf(key, "value") };
-}
-
 function History({ name, current }) {
   const mayWrite = useSession().may.name("key", "write", name);
   const [after, setAfter] = useState();
   const live = useLive(() => readChanges(name, { after }, HISTORY_STEP), [name, after], current?.mod_revision ?? 0);
+  const restore = (version, title, text) => mayWrite && version?.value !== undefined && version.value !== current?.value && html`
+    <${Action} name=${title} dialog=${() => html`<${Edit} name=${name} current=${current} restored=${version} />`}>${text}<//>`;
+  // Only the oldest change has a previous value that no other entry offers.
+  const isOldest = (change) => !live.data.next && change === live.data.changes.at(-1);
   const entry = (change) => html`
     <li key=${change.revision}>
       <div class="event">
         <${What} change=${change} /><${Author} change=${change} />
-        ${mayWrite && change.value !== undefined && change.value !== current?.value && html`
-          <${Action} name="Restore revision ${change.revision}"
-            dialog=${() => html`<${Edit} name=${name} current=${current} restored=${change} />`}>Restore<//>`}
+        <span class="actions">
+          ${restore(change, `Restore revision ${change.revision}`, "Restore")}
+          ${isOldest(change) && restore(change.previous, `Restore the value before revision ${change.revision}`, "Restore the value before")}
+        </span>
       </div>
-      <${Diff} before=${change.previous} after=${change.value} />
+      <${Diff} before=${change.previous?.value} after=${change.value} />
     </li>`;
   return html`
     <${Card} title="History">
@@ -76,7 +76,7 @@ function Summary({ name, current }) {
 export function Key({ name }) {
   const { may, revision, hasLeader } = useSession();
   const allowed = may.name("key", "read", name);
-  const live = useLive(async () => (allowed ? readKey(name) : null), [name, allowed], revision);
+  const live = useLive(async () => (allowed ? readKey(readIfExists, name) : null), [name, allowed], revision);
   if (!allowed) {
     return html`<${Note}>Your user may not read this key.<//>`;
   }

@@ -13,7 +13,7 @@ const ROWS_MAX = 100;
 const linkIn = (view) => (name) => link(view, name);
 
 /** The lists of a lease, each with its title and the address of an element. */
-const ATTACHED = {
+export const ATTACHED = {
   keys: ["Keys", keyLink],
   locks: ["Locks", linkIn("locks")],
   elections: ["Elections", linkIn("elections")],

@@ -1,16 +1,16 @@
 // One lock, election or semaphore: its holders, its queue and its last holders.
 import { nameUrl, read, readIfExists } from "./api.js";
 import { command, CommandLine } from "./command.js";
-import { Action, Confirm } from "./dialog.js";
+import { Action } from "./dialog.js";
 import { duration, elapsed, number } from "./format.js";
-import { useState } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
 import { LockProblems } from "./lock-problems.js";
-import { KINDS, ownerCell, ownerOf, timeLeft } from "./locks.js";
-import { bytesOf, fromText, label } from "./names.js";
+import { KINDS, ownerCell, timeLeft } from "./locks.js";
+import { bytesOf, fromText } from "./names.js";
+import { DELAY_LEFT_MILLIS_MIN, EndDelay, readStatus, Release } from "./release.js";
 import { link } from "./route.js";
 import { Timeline } from "./timeline.js";
-import { Badge, Card, html, Input, Loaded, Name, Note, Table, textIfAny } from "./ui.js";
+import { Badge, Card, html, Loaded, Name, Note, Table, textIfAny } from "./ui.js";
 import { Value } from "./value.js";
 
 const ROWS_MAX = 100;
@@ -18,58 +18,13 @@ const ROWS_MAX = 100;
 const userOf = (client) => textIfAny(client.user);
 
 async function readLock(view, name) {
-  const [found, { history }] = await Promise.all([
-    readIfExists(nameUrl(`/v1/${view}`, name)),
-    read(nameUrl(`/v1/${view}`, name, { history: true })),
-  ]);
-  const lock = found ?? { state: "vacant" };
-  const holders = lock.holders ?? (lock.token === undefined ? [] : [lock]);
-  return {
-    ...lock,
-    holders,
-    holder_count: lock.holder_count ?? holders.length,
-    queue: lock.queue ?? lock.candidates ?? [],
-    history: history.toReversed(),
-  };
-}
-
-/** Says who gets the lock, the leadership or the permits after a forced release. */
-function successor(view, lock) {
-  if (view === "semaphores") {
-    return "Waiters get the permits that become free.";
-  }
-  if (lock.holder_count > 1) {
-    return "The other holders keep the lock.";
-  }
-  const next = lock.queue.find((waiter) => !waiter.away);
-  if (view === "elections") {
-    return next ? `${ownerOf(next)} leads next.` : "The election has no leader until a client campaigns.";
-  }
-  return next ? `${ownerOf(next)} gets the lock next.` : "The lock becomes free.";
-}
-
-function Release({ view, name, holder, lock }) {
-  const [text, setText] = useState("");
-  const reason = fromText(text.trim());
-  const { on, held } = KINDS[view];
-  // A lease needs level 10, so the request names it only if another holder may have the token.
-  const mayShareToken = lock.holder_count > lock.holders.length || lock.holders.some(({ token, lease }) => token === holder.token && lease !== holder.lease);
-  const selection = { force: true, token: holder.token, lease: mayShareToken ? holder.lease : undefined };
-  return html`
-    <${Confirm} title="Release ${label(name)} by force?" verb="Release by force" danger ready=${reason !== ""}
-      line=${command(`${view} release`, [name], { ...selection, reason: reason || "REASON" })}
-      run=${(send) => send("DELETE", nameUrl(`/v1/${view}`, name, { ...selection, reason }))}
-      conflict="this client no longer has ${held}, so nothing was released" done="${ownerOf(holder)} has lost ${label(name)}.">
-      <p><b>${ownerOf(holder)}</b> loses ${held}, but may continue its work until it notices. ${successor(view, lock)}</p>
-      <p>Its work can then overlap with that of the next client, unless the resource refuses the old token ${holder.token}.
-        ${mayShareToken && "That token stays valid while another holder has it."}</p>
-      <${Input} title="Reason, for the history of the ${on} and the audit log" required maxlength="256" value=${text} onChange=${setText} />
-    <//>`;
+  const [lock, { history }] = await Promise.all([readStatus(readIfExists, view, name), read(nameUrl(`/v1/${view}`, name, { history: true }))]);
+  return { ...lock, history: history.toReversed() };
 }
 
 /** A table with the first rows of `total`. */
-const Clients = ({ title, rows, total = rows.length, ...table }) => html`
-  <${Card} title=${title} aside=${total > ROWS_MAX && `the first ${ROWS_MAX} of ${number(total)}`}>
+const Clients = ({ title, rows, total = rows.length, action, ...table }) => html`
+  <${Card} title=${title} aside=${total > ROWS_MAX ? `the first ${ROWS_MAX} of ${number(total)}` : action}>
     <${Table} rows=${rows.slice(0, ROWS_MAX)} ...${table} />
   <//>`;
 
@@ -87,12 +42,14 @@ function Holders({ view, name, lock }) {
     Token: (holder) => holder.token,
     Lease: lease,
     "": mayForce && ((holder) => html`
-      <${Action} danger dialog=${() => html`<${Release} view=${view} name=${name} holder=${holder} lock=${lock} />`}>Release by force<//>`),
+      <${Action} danger dialog=${() => html`<${Release} view=${view} name=${name} holder=${holder} />`}>Release by force<//>`),
   };
   const empty = lock.opens_in_ms ? `Nobody. A lock delay keeps it closed for ${duration(lock.opens_in_ms)}.` : "Nobody.";
+  const endDelay = mayForce && lock.holder_count === 0 && lock.opens_in_ms >= DELAY_LEFT_MILLIS_MIN && html`
+    <${Action} danger dialog=${() => html`<${EndDelay} view=${view} name=${name} last=${lock.history[0]} />`}>End the delay<//>`;
   return html`
     <${Clients} title=${view === "elections" ? "Leader" : "Holders"} rows=${lock.holders} total=${lock.holder_count}
-      id=${(holder) => holder.lease} columns=${columns} empty=${empty} />`;
+      id=${(holder) => holder.lease} columns=${columns} empty=${empty} action=${endDelay} />`;
 }
 
 function Queue({ view, lock }) {

@@ -1,9 +1,10 @@
 // The first view: the members, the load, the backups, the longest waits and the latest changes.
+import { get } from "./api.js";
 import { Backups } from "./backups.js";
 import { LatestChanges } from "./changes.js";
 import { Charts } from "./charts.js";
 import { command } from "./command.js";
-import { Action, Confirm } from "./dialog.js";
+import { Action, Confirm, usePreview } from "./dialog.js";
 import { count, day, duration, number, roundedUp, size, time } from "./format.js";
 import { useSession } from "./live.js";
 import { LockProblems } from "./lock-problems.js";
@@ -11,19 +12,28 @@ import { LongestLocks } from "./locks.js";
 import { visible } from "./names.js";
 import { link } from "./route.js";
 import { ShardProblems } from "./shards.js";
-import { Badge, Card, html, Note, sentence, Table, Text } from "./ui.js";
+import { Badge, Card, html, Loaded, Note, sentence, Table, Text } from "./ui.js";
 
 /** The same period as that of the alert and of `lockstep status`. */
 const CERTIFICATE_WARNING_DAYS = 14;
 const DAY_MILLIS = 86_400_000;
 
-const Transfer = ({ cluster, to }) => html`
-  <${Confirm} title="Make ${to.id} the leader?" verb="Transfer leadership" line=${command("transfer", [to.id])}
-    run=${(send) => send("POST", "/v1/cluster:transfer-leadership", { to: to.id })} done="${to.id} is the leader now.">
-    <p>${cluster.leader} stops leading. Writes wait until ${to.id} has caught up and is elected. Locks and leases stay valid.</p>
-    ${cluster.leader_zone && cluster.leader_zone !== to.zone &&
-      html`<p>The cluster prefers the zone <b>${cluster.leader_zone}</b>, so leadership will soon return there. <code>lockstep leader-zone --none</code> removes the preference.</p>`}
-  <//>`;
+function Transfer({ to }) {
+  const preview = usePreview(async () => {
+    const { leader, leader_zone: zone } = await get("/v1/cluster");
+    return { leader, zone };
+  });
+  return html`
+    <${Confirm} title="Make ${to.id} the leader?" verb="Transfer leadership" preview=${preview} ready=${preview.data?.leader !== to.id}
+      line=${command("transfer", [to.id])} run=${(send) => send("POST", "/v1/cluster:transfer-leadership", { to: to.id })}
+      done="${to.id} is the leader now." conflict=${({ message }) => message}>
+      <${Loaded} live=${preview}>${({ leader, zone }) => leader === to.id ? html`<p>${to.id} leads already.</p>` : html`
+        <p>${leader ?? "The present leader"} stops leading. Writes wait until ${to.id} has caught up and is elected. Locks and leases stay valid.</p>
+        ${zone && zone !== to.zone &&
+          html`<p>The cluster prefers the zone <b>${zone}</b>, so leadership will soon return there. <code>lockstep leader-zone --none</code> removes the preference.</p>`}`}
+      <//>
+    <//>`;
+}
 
 function certificate({ certificate_expires: expires }) {
   if (!expires) {
@@ -70,7 +80,7 @@ function Members() {
       member.disk_free_bytes !== undefined && (member.disk_short ? html`<${Badge} tone="bad">${disk(member)}<//>` : disk(member)),
     Certificate: certificate,
     "": may.any("cluster", "write") && ((member) => member.voter && member.connected && !member.leader && html`
-      <${Action} name="Make leader: ${member.id}" dialog=${() => html`<${Transfer} cluster=${cluster} to=${member} />`}>Make leader<//>`),
+      <${Action} name="Make leader: ${member.id}" dialog=${() => html`<${Transfer} to=${member} />`}>Make leader<//>`),
   };
   const history = cluster.oldest_time && ` · history since ${time(roundedUp(cluster.oldest_time))} (${duration(Date.now() - Date.parse(cluster.oldest_time))})`;
   const facts = `term ${cluster.term} · revision ${number(cluster.revision)} · level ${cluster.level}${history ?? ""}`;

@@ -14,7 +14,7 @@ export const TONES = { create: "good", update: "accent", delete: "bad", skip: "w
 
 const total = (preview) => preview.created + preview.updated + preview.deleted;
 
-export const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
+const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /** Names a revision with its time, if the node knows it. */
 export const point = (revision, time) => `revision ${revision}${time ? ` of ${fullTime(time)}` : ""}`;
@@ -24,6 +24,16 @@ const effects = (preview) => list(
     .filter(([keys]) => keys > 0)
     .map(([keys, verb]) => `${verb} ${count(keys, "key")}`));
 
+/** Names what a difference of the values does not show. */
+function otherChanges({ action, current, target }) {
+  if (!["create", "update"].includes(action)) {
+    return "";
+  }
+  const lease = current?.lease !== target.lease && (target.lease ? `returns to the lease ${visible(target.lease)}` : "becomes permanent");
+  const type = current && current.content_type !== target.content_type && `gets the type ${visible(target.content_type ?? "text")}`;
+  return list([lease, type].filter(Boolean));
+}
+
 /** The changes of a preview. The children describe them. */
 function Preview({ preview, children }) {
   const value = (key) => key && bytesOf(key, "value");
@@ -32,7 +42,7 @@ function Preview({ preview, children }) {
     <ol class="preview" tabindex="0" aria-label="Changes of the preview">
       ${preview.changes.map((change) => html`
         <li>
-          <div class="event"><${Badge} tone=${TONES[change.action]}>${change.action}<//><${Name} name=${bytesOf(change, "key")} /></div>
+          <div class="event"><${Badge} tone=${TONES[change.action]}>${change.action}<//><${Name} name=${bytesOf(change, "key")} /><small>${otherChanges(change)}</small></div>
           ${change.action !== "skip" && html`<${Diff} before=${value(change.current)} after=${value(change.target)} />`}
         </li>`)}
     </ol>
@@ -42,7 +52,7 @@ function Preview({ preview, children }) {
 const FROM_BACKUP = ". For an earlier state, use lockstep kv revert --from-backup FILE";
 
 /** Reads a preview, and rewords the refusals that name parameters of the API. */
-export const readPreview = (target, beyondHistory = FROM_BACKUP) => get(target).catch((problem) => {
+const readPreview = (target, beyondHistory = FROM_BACKUP) => get(target).catch((problem) => {
   if (problem.body.code === "compacted") {
     const start = point(problem.body.oldest_revision, roundedUp(problem.body.oldest_time));
     const advice = problem.body.oldest_revision > 1 ? beyondHistory : "";
@@ -52,6 +62,24 @@ export const readPreview = (target, beyondHistory = FROM_BACKUP) => get(target).
   }
   throw problem;
 });
+
+/**
+ * Reads the preview of a revert to `to`, from the address that `urlOf` returns for a query. If `to` is
+ * the period `proposed` and the history is shorter, the preview goes back to its start.
+ */
+export async function readRevert(urlOf, to, proposed, beyondHistory) {
+  const read = (query) => readPreview(urlOf({ ...query, limit: ROWS_MAX }), beyondHistory);
+  try {
+    return await read({ to, time_zone: ZONE });
+  } catch (problem) {
+    if (problem.body.code !== "compacted" || to !== proposed || /^\d+$/.test(to)) {
+      throw problem;
+    }
+    return { ...(await read({ to_revision: problem.body.oldest_revision })), isShortened: true };
+  }
+}
+
+export const Shortened = ({ preview }) => preview.isShortened && html`<${Note}>The history is shorter than this period, so the revert goes back to its start.<//>`;
 
 /** Undoes all changes of one revision, also those outside the folder `prefix` that the user sees. */
 export function Undo({ revision, prefix }) {
@@ -68,7 +96,7 @@ export function Undo({ revision, prefix }) {
       conflict="a key has changed since the preview, so nothing was undone" onConflict=${() => setRound(round + 1)}>
       ${changed !== undefined ? html`
         <${Warning}>The key <${Name} name=${changed} /> has changed since revision ${revision}, so this revision cannot be undone alone.<//>
-        ${may.prefix("key", "write", folder) && html`
+        ${may?.prefix("key", "write", folder) && html`
           <p>
             <button type="button" onClick=${() => openDialog(html`<${Revert} prefix=${folder} to=${String(revision - 1)} />`)}>Revert a folder instead</button>
           </p>`}` : html`
@@ -89,7 +117,7 @@ export function Revert(initial) {
   const [typing, setTyping] = useState(false);
   const to = typed.trim();
   // The preview stays as the user has seen it. The node refuses the revert if keys change after it.
-  const live = useLive(async () => to && readPreview(keyUrl("/v1/revert/", prefix, { to, time_zone: ZONE, limit: ROWS_MAX })), [prefix, to, round], 0);
+  const live = useLive(async () => to && readRevert((query) => keyUrl("/v1/revert/", prefix, query), to, initial.to), [prefix, to, round], 0);
   const preview = live.data;
   const scope = prefix ? html`under <${Name} name=${prefix} />` : html`<b>in the whole cluster</b>`;
   const back = preview && `back to ${point(preview.to_revision, preview.to_time)}`;
@@ -109,6 +137,7 @@ export function Revert(initial) {
         <label>Back to a revision, 05:46, or 15m ago <${Field} value=${typed} onChange=${entered(setTo)} /></label>
       </div>
       <${Loaded} live=${live}>${() => preview && html`
+        <${Shortened} preview=${preview} />
         <${Preview} preview=${preview}>
           ${total(preview) > 0
             ? html`This <b>${effects(preview)}</b> ${scope} in one revision, ${back}. Watchers see it at once.`

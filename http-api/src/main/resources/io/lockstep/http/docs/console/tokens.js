@@ -1,14 +1,15 @@
 // Lists, creates and revokes the tokens of a user.
 import { Names, useMayManage, userUrl } from "./access.js";
+import { getIfExists } from "./api.js";
 import { command, Copyable } from "./command.js";
-import { Action, Confirm, Modal } from "./dialog.js";
+import { Action, Confirm, Modal, usePreview } from "./dialog.js";
 import { duration } from "./format.js";
 import { useRef, useState } from "./lib/hooks.js";
 import { useSession } from "./live.js";
 import { fromText, visible } from "./names.js";
-import { Badge, Card, Choices, html, Input, Table, textIfAny, Warning } from "./ui.js";
+import { Badge, Card, Choices, html, Input, Loaded, Table, textIfAny, Warning } from "./ui.js";
 
-const isSignedInWith = (auth, token) => auth.credential === `token ${token.id}`;
+const isSignedInWith = (auth, token) => auth?.credential === `token ${token.id}`;
 
 function Secret({ user, token }) {
   const element = useRef();
@@ -25,6 +26,8 @@ function Secret({ user, token }) {
 }
 
 function NewToken({ user }) {
+  const preview = usePreview(async () => (await getIfExists(userUrl(user.user)))?.roles ?? null);
+  const present = preview.data ?? [];
   const [label, setLabel] = useState("");
   const [typedTtl, setTtl] = useState("30d");
   const [chosen, setChosen] = useState([]);
@@ -32,16 +35,18 @@ function NewToken({ user }) {
   const roles = chosen.length > 0 ? chosen : undefined;
   const options = { label: fromText(label), ttl: fromText(ttl ?? ""), roles: fromText(chosen.join(",")) };
   return html`
-    <${Confirm} title="New token for ${visible(user.user)}" verb="Create" line=${command("token create", [fromText(user.user)], options)}
+    <${Confirm} title="New token for ${visible(user.user)}" verb="Create" preview=${preview} line=${command("token create", [fromText(user.user)], options)}
       run=${(send) => send("POST", `${userUrl(user.user)}:issue`, { label, ttl, roles })}
       next=${({ token }) => html`<${Secret} user=${user.user} token=${token} />`}>
       <div class="fields">
         <${Input} title="Label, which says who uses it" value=${label} onChange=${setLabel} />
         <${Input} title="Expires after. Leave it empty for never" value=${typedTtl} onChange=${setTtl} />
       </div>
-      ${user.roles.length > 1 &&
-        html`<${Choices} title="Only these roles. Choose none for all roles of the user" options=${user.roles} chosen=${chosen} onChange=${setChosen} />`}
-      <p>Whoever has the token can act as this user.</p>
+      ${(present.length > 1 || roles) &&
+        html`<${Choices} title="Only these roles. Choose none for all roles of the user" options=${[...new Set([...present, ...chosen])]} chosen=${chosen} onChange=${setChosen} />`}
+      <${Loaded} live=${preview}>${(all) => !all ? html`<p>The user no longer exists.</p>` : html`
+        <p>Whoever has the token can act as this user${(roles ?? all).length > 0 && html`, with the roles <${Names} of=${roles ?? all} />`}.</p>`}
+      <//>
     <//>`;
 }
 

@@ -14,6 +14,8 @@ export const nodeLink = (path, query) => link("tree", path.slice(1), query);
 
 export const sessionLink = (session, query) => link("tree", "", { tab: "sessions", session, ...query });
 
+export const parentOf = (path) => path.slice(0, path.lastIndexOf("/")) || "/";
+
 /** The prefix of all paths below a node. */
 export const below = (path) => (path === "/" ? path : `${path}/`);
 

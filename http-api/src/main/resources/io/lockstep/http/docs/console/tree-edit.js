@@ -1,19 +1,20 @@
 // Creates, edits and deletes the nodes of ZooKeeper's tree.
-import { get } from "./api.js";
+import { get, getIfExists } from "./api.js";
 import { Confirm } from "./dialog.js";
 import { Diff } from "./diff.js";
-import { editorFor } from "./edit.js";
+import { editorFor, enterLeadsToValue, Rival, ValueField } from "./edit.js";
 import { count, size } from "./format.js";
 import { useMemo, useState } from "./lib/hooks.js";
 import { useLive } from "./live.js";
 import { fromText, label } from "./names.js";
-import { below, dataOf, nodeLink, treeCommand, treeUrl } from "./tree-api.js";
+import { below, dataOf, nodeLink, parentOf, treeCommand, treeUrl } from "./tree-api.js";
 import { html, Input, Loaded, Text, Warning } from "./ui.js";
 
 const PATHS_SHOWN = 10;
 
-/** Edits the data of `node`. Without one, it creates a child of `path`. */
-export function EditNode({ path, node }) {
+/** Edits the data of the node `opened`. Without one, it creates a child of `path`. After a conflict, it saves on top of the other data. */
+export function EditNode({ path, node: opened }) {
+  const [node, setNode] = useState(opened);
   const before = dataOf(node) ?? "";
   const editor = useMemo(() => editorFor(before), []);
   const [text, setText] = useState(editor.text);
@@ -21,19 +22,28 @@ export function EditNode({ path, node }) {
   const data = useMemo(() => editor.parse(text), [text]);
   const target = node ? path : below(path) + fromText(name);
   const version = node?.stat.version;
+  const overwrites = node !== opened;
   async function run(send) {
-    await send(node ? "PUT" : "POST", treeUrl("nodes", target, { if_version: version }), { data_base64: btoa(data) });
+    // A node that was deleted and created again can have the same version.
+    await send(node ? "PUT" : "POST", treeUrl("nodes", target, { if_version: version, preview_revision: node?.revision }), { data_base64: btoa(data) });
     location.assign(nodeLink(target));
   }
+  async function conflict(problem) {
+    const other = await getIfExists(treeUrl("nodes", path, { limit: 1 })).catch(() => undefined);
+    if (other === undefined || other?.kind === "ephemeral") {
+      return problem.message;
+    }
+    setNode(other ?? node);
+    const cause = !other ? "deleted the node" : other.stat.czxid === node.stat.czxid ? "changed the node" : "deleted the node and created it again";
+    return `somebody has ${cause} since you opened it, so nothing was saved`;
+  }
   return html`
-    <${Confirm} title=${`${node ? "Edit" : "New child of"} ${label(path)}`} verb="Save" run=${run} done="Saved ${label(target)}."
-      ready=${data !== null && (node ? data !== before : name !== "")}
-      line=${treeCommand(node ? "set" : "create", target, { file: "FILE", "if-version": version })}
-      conflict=${node && "somebody has changed the node since you opened it, so nothing was saved. Copy your text, and open the node again"}>
-      ${!node && html`<${Input} title="Name" required value=${name} onChange=${setName} />`}
-      <label>${editor.name}
-        <textarea rows="8" spellcheck=${false} value=${text} aria-invalid=${data === null} onInput=${(event) => setText(event.target.value)} />
-      </label>
+    <${Confirm} title=${`${node ? "Edit" : "New child of"} ${label(path)}`} verb=${overwrites ? "Overwrite" : "Save"} danger=${overwrites}
+      ready=${data !== null && (node ? data !== before : name !== "")} run=${run} done="Saved ${label(target)}." conflict=${node && conflict}
+      line=${treeCommand(node ? "set" : "create", target, { file: "FILE", "if-version": version })}>
+      ${!node && html`<${Input} title="Name" required value=${name} onChange=${setName} onKeyDown=${enterLeadsToValue} />`}
+      <${ValueField} editor=${editor} text=${text} value=${data} onChange=${setText} />
+      ${overwrites && html`<${Rival} before=${dataOf(opened) ?? ""} after=${before} />`}
       ${node && data !== null && html`<${Diff} before=${before} after=${data} />`}
       <p>${node ? "Clients that read or watch the node get this data at once." : "The node is persistent, and its ACL allows everything to everyone."}</p>
     <//>`;
@@ -51,7 +61,7 @@ export function DeleteNodes({ path }) {
       deleted += step.deleted;
       more = step.more;
     }
-    location.assign(nodeLink(path.slice(0, path.lastIndexOf("/"))));
+    location.assign(nodeLink(parentOf(path)));
     return deleted;
   }
   return html`

@@ -8,8 +8,9 @@ import { count, number } from "./format.js";
 import { useState } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
 import { fromText, label, visible } from "./names.js";
-import { point, readPreview, TONES, ZONE } from "./revert.js";
+import { point, readRevert, Shortened, TONES } from "./revert.js";
 import { aclText, dataOf, Hidden, mayUseSubtree, nodeLink, NodeName, treeCommand, treeUrl } from "./tree-api.js";
+import { firstRevisionOf } from "./tree-deletion.js";
 import { SessionName } from "./tree-sessions.js";
 import { Badge, Card, Field, html, Loaded, Name, Note, Pages, Tabs } from "./ui.js";
 
@@ -74,12 +75,16 @@ const Preview = ({ path, preview }) => html`
   ${preview.more && html`<${Note}>The first ${preview.changes.length} of ${number(total(preview) + preview.skipped)} nodes.<//>`}
   <${Hidden} page=${preview} noun="node" />`;
 
-export function RevertNodes({ path, ...initial }) {
-  const [typed, setTyped] = useState(initial.to);
+/** Reverts a subtree to the revision or time `to`, or to before the whole deletion to which the change `deletion` belongs. */
+export function RevertNodes({ path, deletion, ...initial }) {
+  const start = useLive(async () => (deletion ? String((await firstRevisionOf(path, deletion)) - 1) : initial.to), [], 0);
+  const [own, setTyped] = useState();
   const [typing, setTyping] = useState(false);
+  const typed = own ?? start.data ?? "";
   const to = typed.trim();
-  const live = useLive(async () => to && readPreview(treeUrl("revert", path, { to, time_zone: ZONE, limit: ROWS_MAX }), ""), [to], 0);
+  const live = useLive(async () => to && readRevert((query) => treeUrl("revert", path, query), to, initial.to, ""), [to], 0);
   const preview = live.data;
+  const first = Number(start.data) + 1;
   const entered = (value) => {
     setTyped(value);
     setTyping(false);
@@ -89,13 +94,18 @@ export function RevertNodes({ path, ...initial }) {
       ready=${!typing && Boolean(preview) && total(preview) > 0} line=${treeCommand("revert", path, { to: preview?.to_revision ?? to, all: path === "/" })}
       done=${(reverted) => `Reverted ${count(reverted, "node")}.${reverted < total(preview) ? " The others have changed since the preview." : ""}`}>
       <label onInput=${() => setTyping(true)}>Back to a revision, 05:46, or 15m ago <${Field} value=${typed} onChange=${entered} /></label>
-      <${Loaded} live=${live}>${() => preview && html`<${Preview} path=${path} preview=${preview} />`}<//>
+      ${own === undefined && first < deletion?.revision &&
+        html`<${Note}>This deletion took several revisions. It began in revision ${first}, so the revert goes back to before that.<//>`}
+      <${Loaded} live=${own === undefined && !start.data ? start : live}>${() =>
+        preview && html`<${Shortened} preview=${preview} /><${Preview} path=${path} preview=${preview} />`}
+      <//>
     <//>`;
 }
 
 /** The changes of one revision. `path` is the subtree that its button reverts, if the user may do that. */
 function Revision({ changes, path }) {
   const [{ revision, session, address }] = changes;
+  const deletion = changes.every(({ type }) => type === "delete") ? changes[0] : undefined;
   const isUndoable = ({ type, kind }) => kind !== "ephemeral" && type !== "create" && type !== "expire";
   return html`
     <li>
@@ -104,7 +114,7 @@ function Revision({ changes, path }) {
         <small class="text">${session && html`session <${SessionName} id=${session} />`}${address && ` from ${visible(address)}`}</small>
         ${path && changes.some(isUndoable) && html`
           <${Action} name="Revert to before revision ${revision}"
-            dialog=${() => html`<${RevertNodes} path=${path} to=${String(revision - 1)} />`}>Revert to before<//>`}
+            dialog=${() => html`<${RevertNodes} path=${path} to=${String(revision - 1)} deletion=${deletion} />`}>Revert to before<//>`}
       </div>
       ${changes.map((change) => html`
         <div class="event"><${Badge} tone=${EVENTS[change.type][0]}>${EVENTS[change.type][1]}<//><${NodeName} of=${change} /></div>

@@ -1,7 +1,7 @@
 // Shows the sessions of ZooKeeper's clients and the holder of a lock, and removes a session.
-import { get, url } from "./api.js";
+import { get, getIfExists, url } from "./api.js";
 import { command, CommandLine } from "./command.js";
-import { Action, Confirm } from "./dialog.js";
+import { Action, Confirm, usePreview } from "./dialog.js";
 import { count, duration, number, time } from "./format.js";
 import { useLive, useSession } from "./live.js";
 import { visible } from "./names.js";
@@ -10,8 +10,6 @@ import { Badge, Card, Facts, html, Loaded, Note, Pages, Table, textIfAny } from 
 
 const PREVIEW_MAX = 20;
 
-const getIfExists = (target) => get(target).catch((problem) => (problem.status === 404 ? null : Promise.reject(problem)));
-
 const readSession = (id, query) => getIfExists(treeUrl("sessions", id, query));
 
 export function SessionName({ id }) {
@@ -19,12 +17,15 @@ export function SessionName({ id }) {
 }
 
 function RemoveSession({ id }) {
-  const live = useLive(() => readSession(id, { limit: PREVIEW_MAX }), [id], 0);
+  const preview = usePreview(async () => {
+    const session = await readSession(id, { limit: PREVIEW_MAX });
+    return session && { ...session, expires_in_ms: undefined, revision: undefined };
+  });
   return html`
-    <${Confirm} title="Remove session ${id}?" verb="Remove session" danger ready=${Boolean(live.data)} line=${command("tree remove-session", [id])}
+    <${Confirm} title="Remove session ${id}?" verb="Remove session" danger preview=${preview} line=${command("tree remove-session", [id])}
       run=${(send) => send("DELETE", treeUrl("sessions", id))}
       done=${(result) => `Removed session ${id}. It ends in ${duration(result.expires_in_ms)}.`}>
-      <${Loaded} live=${live}>${(session) => !session ? html`<p>The session has ended.</p>` : html`
+      <${Loaded} live=${preview}>${(session) => !session ? html`<p>The session has ended.</p>` : html`
         <p>The client at <b>${visible(session.address)}</b> can no longer renew the session, reconnect or write.</p>
         <p>
           The session ends within ${duration(session.timeout_ms)}, with <b>${count(session.ephemeral_count, "ephemeral node")}</b>.

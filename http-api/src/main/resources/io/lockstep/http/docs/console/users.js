@@ -1,8 +1,8 @@
 // Lists, creates, changes and deletes users.
 import { ModeNote, Names, requireUnchanged, ROOT_ROLE, useMayManage, userLink, userUrl } from "./access.js";
-import { read, readIfExists, url } from "./api.js";
+import { getIfExists, read, readIfExists, url } from "./api.js";
 import { command, CommandLine } from "./command.js";
-import { Action, Confirm } from "./dialog.js";
+import { Action, Confirm, usePreview } from "./dialog.js";
 import { count, number } from "./format.js";
 import { useState } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
@@ -40,22 +40,29 @@ function EditUser({ user }) {
       <${Input} title="Password, only for clients of etcd. Leave it empty ${user?.password ? "to keep the present one" : "for none"}"
         type="password" autocomplete="new-password" value=${password} onChange=${setPassword} />
       <p>The roles apply at once to all clients of this user. The role ${ROOT_ROLE} may do everything.</p>
-      ${name === auth.user && user?.roles.some((role) => !roles.includes(role)) &&
+      ${name === auth?.user && user?.roles.some((role) => !roles.includes(role)) &&
         html`<${Warning}>You are signed in as this user. Without the roles that you remove, you may be unable to undo this.<//>`}
     <//>`;
 }
 
 function DeleteUser({ user }) {
   const { auth } = useSession();
+  const preview = usePreview(async () => {
+    const present = await getIfExists(userUrl(user.user));
+    return present && { roles: present.roles, tokens: present.tokens.map(({ id }) => id) };
+  });
   async function run(send) {
     await send("DELETE", userUrl(user.user));
     location.assign(link("users"));
   }
   return html`
-    <${Confirm} title="Delete ${visible(user.user)}?" verb="Delete" danger run=${run} done="Deleted ${visible(user.user)}."
+    <${Confirm} title="Delete ${visible(user.user)}?" verb="Delete" danger preview=${preview} run=${run} done="Deleted ${visible(user.user)}."
       line=${command("user delete", [fromText(user.user)])}>
-      <p>This deletes the user and its ${count(user.tokens.length, "token")}. Its clients lose their permissions at once. You cannot undo this.</p>
-      ${user.user === auth.user && html`<${Warning}>You are signed in as this user, and will lose your access.<//>`}
+      <${Loaded} live=${preview}>${(present) => !present ? html`<p>The user no longer exists.</p>` : html`
+        <p>This deletes the user, its ${count(present.tokens.length, "token")}, and its password and quota if it has them. You cannot undo this.</p>
+        <p>Its clients lose ${present.roles.length > 0 ? html`the roles <${Names} of=${present.roles} />` : "their access"} at once, and can no longer renew their leases.</p>`}
+      <//>
+      ${user.user === auth?.user && html`<${Warning}>You are signed in as this user, and will lose your access.<//>`}
     <//>`;
 }
 
