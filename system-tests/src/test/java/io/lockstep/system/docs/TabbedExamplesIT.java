@@ -23,10 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs each language of the examples on the home page and in "Elect a leader". */
+/** Runs each language of the examples on the home page, "Elect a leader" and "Generate ids". */
 @InGroup(Group.CLIENTS)
 class TabbedExamplesIT {
   private static final String ELECT = "how-to/elect-a-leader.md";
+  private static final String IDS = "how-to/generate-ids.md";
 
   private static LockstepNode node;
   private static Lockstep client;
@@ -56,6 +57,36 @@ class TabbedExamplesIT {
 
   static List<Tab> observers() throws IOException {
     return Tab.of(ELECT, "Follow the leader");
+  }
+
+  static List<Tab> generators() throws IOException {
+    return Tab.of(IDS, "Take ids in blocks");
+  }
+
+  static List<Tab> layouts() throws IOException {
+    return Tab.of(IDS, "Use a layout of your own");
+  }
+
+  @ParameterizedTest
+  @MethodSource("generators")
+  void generatorPrintsAnIdOfTheSequence(Tab tab) throws Exception {
+    long before = client.ids().next("tickets");
+    long id = printedNumber(tab);
+    assertTrue(before < id && id < client.ids().next("tickets"), before + ", then " + id);
+  }
+
+  @ParameterizedTest
+  @MethodSource("layouts")
+  void holderOfAWorkerIdPrintsAnIdWithItsTime(Tab tab) throws Exception {
+    long before = System.currentTimeMillis();
+    assertTrue(printedNumber(tab) >> 8 >= before);
+  }
+
+  private long printedNumber(Tab tab) throws Exception {
+    try (Program program = start(tab)) {
+      program.ok();
+      return Long.parseLong(program.output().strip());
+    }
   }
 
   @ParameterizedTest
