@@ -47,7 +47,7 @@ class ConsoleLayoutTest extends ConsoleTestBase {
           keys/shop/                  | .folder; .timeline .diff
           keys/shop/?key=shop/config  | pre; .timeline li + li
           keys/shop/?key=shop/logo    | .Hex; .timeline .diff
-          changes                     | .timeline li + li; .diff mark
+          changes?since=all           | .timeline li + li; .diff mark
           locks                       | tbody tr + tr; .lane i; .warning
           locks/deploy/payments       | [aria-label=Queue] td; .lane .forced
           elections                   | td; .lane i
@@ -100,8 +100,8 @@ class ConsoleLayoutTest extends ConsoleTestBase {
           keys/shop/                 | New key                 | textarea
           keys/shop/?key=shop/config | Edit                    | textarea
           keys/shop/?key=shop/config | Delete                  | .diff
-          changes/shop/              | Undo                    | .preview .diff
-          changes/shop/              | Revert folder to before | .preview .diff
+          changes/shop/?since=all    | Undo                    | .preview .diff
+          changes/shop/?since=all    | Revert folder to before | .preview .diff
           locks/deploy/payments      | Release by force        | input
           shards/orders              | Resize                  | .choices
           shards/orders              | Remove                  | code
@@ -138,13 +138,12 @@ class ConsoleLayoutTest extends ConsoleTestBase {
           .title { min-width: 200vw }                                   | scrolls sideways
           """)
   void checkFindsABrokenStyle(String rule, String fault) {
-    page.go("changes");
-    browser.resize(DESKTOP_WIDTH);
+    page.go("changes?since=all");
     awaitElements(".timeline li + li");
     browser.run(
         "document.adoptedStyleSheets = [new CSSStyleSheet()];"
             + " document.adoptedStyleSheets[0].replaceSync('%s')".formatted(rule));
-    List<String> faults = page.layoutFaults();
+    List<String> faults = page.layoutFaults(DESKTOP_WIDTH);
     browser.run("document.adoptedStyleSheets = []");
 
     assertTrue(faults.stream().anyMatch(found -> found.startsWith(fault)), faults.toString());
@@ -160,8 +159,7 @@ class ConsoleLayoutTest extends ConsoleTestBase {
   private static void assertLooksRight(String name) throws IOException {
     List<String> faults = new ArrayList<>();
     for (int width : List.of(DESKTOP_WIDTH, PHONE_WIDTH)) {
-      browser.resize(width);
-      page.layoutFaults().forEach(fault -> faults.add("at " + width + " px, " + fault));
+      page.layoutFaults(width).forEach(fault -> faults.add("at " + width + " px, " + fault));
       if (Boolean.getBoolean("console.pictures")) {
         Path directory = Files.createDirectories(Path.of("target/console"));
         Files.write(

@@ -110,8 +110,7 @@ abstract class ConsoleTestBase {
   void assertFits(String view) {
     assertShowsWithoutErrors(List.of(view));
     for (int width : List.of(DESKTOP_WIDTH, PHONE_WIDTH)) {
-      browser.resize(width);
-      assertEquals(List.of(), page.layoutFaults(), view + " at " + width + " px");
+      assertEquals(List.of(), page.layoutFaults(width), view + " at " + width + " px");
     }
   }
 }
