@@ -22,6 +22,7 @@ import io.lockstep.system.harness.Tools;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -87,7 +88,8 @@ class NginxIT {
   private String endpoints = "";
 
   private static final class Backend implements AutoCloseable {
-    final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    final HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     final String address = "127.0.0.1:" + server.getAddress().getPort();
     volatile boolean healthy = true;
 

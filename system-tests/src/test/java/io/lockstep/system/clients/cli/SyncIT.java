@@ -1,6 +1,7 @@
 package io.lockstep.system.clients.cli;
 
 import static java.nio.file.attribute.PosixFilePermissions.fromString;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,12 +20,16 @@ import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Runs {@code lockstep kv sync}. {@link NginxIT} adds faults of the cluster. */
 @ExtendWith(LockstepExtension.class)
@@ -111,13 +116,13 @@ class SyncIT {
 
   @Test
   void failedCommandRunsAgainAndATransactionCausesOneRun() throws Exception {
-    putAll("sync/follow/", 0, 50, "1");
+    putAll("sync/follow/", 0, 50, "1\n");
     String command = "test -e ready && cat conf/* | sort -u >> log";
     try (Job sync = follow("sync/follow/", command).awaitOutput("failed with status 1")) {
       assertTrue(once("sync/follow/").failed(75).contains("another 'kv sync'"));
       Files.createFile(folder.resolve("ready"));
       awaitLog("1\n");
-      putAll("sync/follow/", 0, 50, "2");
+      putAll("sync/follow/", 0, 50, "2\n");
       awaitLog("1\n2\n");
       sync.signal("TERM");
       sync.ok();
@@ -141,7 +146,7 @@ class SyncIT {
   void fullDiskKeepsTheLastRevisionAndAPowerCutTheNext() throws Exception {
     folder = folder.resolve("small");
     try (DiskImage disk = DiskImage.behind(folder, 16)) {
-      putAll("sync/full/", 0, 2, "1");
+      putAll("sync/full/", 0, 2, "1\n");
       try (Job sync = follow("sync/full/", "echo ran").awaitOutput("ran")) {
         disk.fill();
         putAll("sync/full/", 0, 2, "2".repeat(400_000));
@@ -153,18 +158,24 @@ class SyncIT {
         sync.ok();
       }
       disk.cutPower();
-      assertEquals(800_002, (read("conf/0") + read("conf/1")).length());
+      assertEquals(800_000, (read("conf/0") + read("conf/1")).length());
     }
   }
 
   @Test
   @InGroup(Group.LIMITS)
-  void changeAmongAHundredThousandKeysCostsWorkForOneFile() throws Exception {
+  void changeAmongAHundredThousandKeysCostsWorkForOneFile(
+      @TempDir(factory = InMemory.class) Path memory) throws Exception {
+    folder = memory;
     Tools.require("strace", "strace");
     for (int first = 0; first < 100_000; first += 100) {
-      putAll("sync/many/", first, first + 100, "0");
+      putAll("sync/many/", first, first + 100, "");
     }
     try (Job sync = follow("sync/many/", "echo >> log")) {
+      await("the first update")
+          .atMost(Duration.ofMinutes(15))
+          .until(() -> !sync.client().isAlive() || Files.exists(conf()));
+      sync.awaitOutput("updated");
       awaitLog("\n");
       assertEquals(100_000, count(conf()));
       String trace = "exec strace -f -y -e trace=%file,%desc,sync -o calls -p $1";
@@ -189,9 +200,17 @@ class SyncIT {
     }
   }
 
-  private void putAll(String prefix, int first, int end, String line) {
-    Stream<Step> puts =
-        IntStream.range(first, end).mapToObj(i -> Step.put(prefix + i, line + "\n"));
+  /** So many files would keep the disk busy for the nodes of other tests. */
+  static final class InMemory implements TempDirFactory {
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension)
+        throws IOException {
+      return Files.createTempDirectory(Path.of("/dev/shm"), "sync");
+    }
+  }
+
+  private void putAll(String prefix, int first, int end, String value) {
+    Stream<Step> puts = IntStream.range(first, end).mapToObj(i -> Step.put(prefix + i, value));
     kv.txn(Transaction.of(puts.toArray(Step[]::new)));
   }
 
