@@ -44,6 +44,9 @@ public interface ClusterClient {
     return renew();
   }
 
+  /** Takes one id that no other client gets. */
+  Future<Void> nextId();
+
   /** Writes the key that {@link #watch} observes. */
   Future<Void> publish(String value);
 

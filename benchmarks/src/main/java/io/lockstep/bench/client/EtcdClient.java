@@ -14,12 +14,20 @@ public final class EtcdClient implements ClusterClient {
 
   private static final String WATCHED = base64("bench/watched");
 
+  private static final String INCREMENT =
+      """
+      {"compare":[{"key":"%1$s","target":"VERSION","version":%2$s}],
+       "success":[{"request_put":{"key":"%1$s","value":"%3$s"}}],
+       "failure":[{"request_range":{"key":"%1$s"}}]}\
+      """;
+
   private final HttpCalls calls;
   private final RequestGenerator puts;
   private final RequestGenerator gets;
   private final RequestGenerator staleGets;
   private final String filler;
   private @Nullable Future<String> lease;
+  private long lastId;
 
   public EtcdClient(HttpCalls calls, int valueBytes, long seed) {
     this.calls = calls;
@@ -71,6 +79,27 @@ public final class EtcdClient implements ClusterClient {
               return calls.send("POST", "/v3/lock/unlock", "{\"key\":\"" + key + "\"}");
             })
         .mapEmpty();
+  }
+
+  /**
+   * Increments a counter by compare-and-swap. Its version equals its value, and a failed attempt
+   * also reads it, so each attempt is one request.
+   */
+  @Override
+  public Future<Void> nextId() {
+    String txn = INCREMENT.formatted(base64("bench/ids"), lastId, base64("" + (lastId + 1)));
+    return calls
+        .send("POST", "/v3/kv/txn", txn)
+        .map(RawResponse::json)
+        .compose(
+            result -> {
+              if (result.path("succeeded").asBoolean()) {
+                lastId++;
+                return Future.succeededFuture();
+              }
+              lastId = result.at("/responses/0/response_range/kvs/0/version").asLong();
+              return nextId();
+            });
   }
 
   @Override

@@ -78,6 +78,11 @@ public final class LockstepClient implements ClusterClient {
   }
 
   @Override
+  public Future<Void> nextId() {
+    return calls.send("POST", "/v1/ids/bench:next", "").mapEmpty();
+  }
+
+  @Override
   public Future<Void> renew() {
     return createLeases(1)
         .compose(ignored -> calls.send("POST", "/v1/leases/" + leases.getFirst() + ":renew", ""))

@@ -166,6 +166,20 @@ public final class ZookeeperClient implements ClusterClient {
         });
   }
 
+  /** The id is the number of a sequential node. Nothing deletes the node. */
+  @Override
+  public Future<Void> nextId() {
+    Promise<Void> done = Promise.promise();
+    zookeeper.create(
+        "/id-",
+        new byte[0],
+        ZooDefs.Ids.OPEN_ACL_UNSAFE,
+        CreateMode.PERSISTENT_SEQUENTIAL,
+        (code, ignored, context, name) -> end(done, code),
+        null);
+    return done.future();
+  }
+
   @Override
   public Future<Void> renew() {
     return Future.failedFuture("ZooKeeper renews sessions by itself");
