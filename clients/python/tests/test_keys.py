@@ -22,6 +22,19 @@ class KeysTest(NodeTestCase):
         self.assertFalse(kv.delete(self.name))
         self.assertIsNone(kv.get(self.name))
 
+    def test_addition_gives_only_a_new_counter_its_ttl(self):
+        kv, other = self.ls.kv, self.name + "/step"
+        kv.add(self.name, maximum=2, ttl=600)
+        lease = kv.get(self.name).lease_id
+        kv.txn(then=[Step.add(self.name, ttl=600), Step.add(other, ttl=600)])
+        self.assertEqual(lease, kv.get(self.name).lease_id)
+        self.assertNotIn(None, (lease, kv.get(other).lease_id))
+
+    def test_int_compares_as_a_number_and_text_as_bytes(self):
+        self.ls.kv.add(self.name, 10)
+        when = [Compare.value(self.name, ">", 9), Compare.value(self.name, "<", "9")]
+        self.assertTrue(self.ls.kv.txn(when=when, then=[Step.get(self.name)]))
+
     @mock.patch("lockstep._keys._PAGE_KEYS", 1)
     def test_pages_show_one_revision_and_binary_keys_can_be_used_again(self):
         keys = [self.name.encode() + end for end in (b"a", b"\xfe", b"\xff")]

@@ -122,10 +122,13 @@ def moment_field(setting: str, moment: int | datetime | None, revision: str, tim
     return {revision: moment}
 
 
-def addition_fields(delta: int, minimum: int | None, maximum: int | None) -> Json:
+def addition_fields(
+    delta: int, minimum: int | None, maximum: int | None, ttl: Duration | None
+) -> Json:
     """The numbers are text, to be exact beyond 2**53."""
     numbers = {"delta": operator.index(delta), **without_none({"min": minimum, "max": maximum})}
-    return {name: str(operator.index(number)) for name, number in numbers.items()}
+    texts = {name: str(operator.index(number)) for name, number in numbers.items()}
+    return without_none({**texts, "ttl": ttl_text(ttl)})
 
 
 def trim(text: str) -> str:

@@ -148,14 +148,16 @@ class Keys:
         *,
         minimum: int | None = None,
         maximum: int | None = None,
+        ttl: Duration | None = None,
         if_held: Guard | None = None,
     ) -> int:
         """Adds to a counter, which starts at 0, and returns its new value.
 
         A sum outside the bounds raises ConditionError, and leaves the counter unchanged.
+        If the addition creates the key, the key is deleted after `ttl`.
         """
-        path, body = f"/v1/counters/{escape(key)}:add", addition_fields(delta, minimum, maximum)
-        request = Request("POST", path, body=body)
+        body = addition_fields(delta, minimum, maximum, ttl)
+        request = Request("POST", f"/v1/counters/{escape(key)}:add", body=body)
         return int(self._call(request, if_held).body["value"])
 
     def touch(self, key: Data) -> bool:

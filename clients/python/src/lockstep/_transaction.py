@@ -50,9 +50,14 @@ class Compare:
         return Compare({**key_field("prefix", prefix), "empty": True})
 
     @staticmethod
-    def value(key: Data, op: Operator, value: Data) -> "Compare":
-        """Compares bytes. It does not hold for a missing key."""
-        return Compare({**key_field("key", key), "op": op, **value_field(value)})
+    def value(key: Data, op: Operator, value: Data | int) -> "Compare":
+        """Text and bytes compare as bytes, and never hold for a missing key.
+
+        An int compares with the number of a counter. A missing key counts as 0, and it never holds
+        for a value that is no such number.
+        """
+        operand = {"value": value} if isinstance(value, int) else value_field(value)
+        return Compare({**key_field("key", key), "op": op, **operand})
 
     @staticmethod
     def mod_revision(key: Data, op: Operator, revision: int) -> "Compare":
@@ -87,10 +92,18 @@ class Step:
 
     @staticmethod
     def add(
-        key: Data, delta: int = 1, *, minimum: int | None = None, maximum: int | None = None
+        key: Data,
+        delta: int = 1,
+        *,
+        minimum: int | None = None,
+        maximum: int | None = None,
+        ttl: Duration | None = None,
     ) -> "Step":
-        """A sum outside the bounds makes the whole transaction raise ConditionError."""
-        return Step({**key_field("add", key), **addition_fields(delta, minimum, maximum)})
+        """A sum outside the bounds makes the whole transaction raise ConditionError.
+
+        If the step creates the key, the key is deleted after `ttl`.
+        """
+        return Step({**key_field("add", key), **addition_fields(delta, minimum, maximum, ttl)})
 
     @staticmethod
     def get(key: Data) -> "Step":

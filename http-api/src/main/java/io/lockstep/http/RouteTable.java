@@ -198,7 +198,10 @@ final class RouteTable {
     add("POST /v1/touch/*", TOUCH, touch::serve);
     add("POST /v1/touch", TOUCH, touch::serve);
     add("POST /v1/txn", CONDITIONAL, new TxnResource(coordinator, mutations)::serve);
-    add("POST /v1/counters/{name}:add", CONDITIONAL, new CountersResource(mutations)::serve);
+    add(
+        "POST /v1/counters/{name}:add",
+        CONDITIONAL,
+        new CountersResource(coordinator, mutations)::serve);
   }
 
   private void addLeases() {

@@ -4,10 +4,12 @@ import static io.lockstep.kv.TestMachine.b;
 import static io.lockstep.kv.TestMachine.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.ConditionFailed;
 import io.lockstep.kv.command.Failure.CounterOverflow;
@@ -16,13 +18,20 @@ import io.lockstep.kv.command.Failure.NotANumber;
 import io.lockstep.kv.command.Failure.StaleToken;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.KeyCondition.Always;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockGuard;
+import io.lockstep.kv.command.Operand;
 import io.lockstep.kv.command.Operation;
+import io.lockstep.kv.command.Operator;
+import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Added;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.watch.Event;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -70,6 +79,65 @@ class ContractCountersTest {
       cluster.apply(put("k", text));
       assertEquals(Long.parseLong(text) + 1, cluster.apply(Added.class, add("k", 1)).value());
     }
+  }
+
+  @Test
+  void blanksAroundTheNumberAreAcceptedFromTheTenthLevel() {
+    TestMachine newest = TestMachine.newest();
+    cluster.apply(new Command.RaiseLevel(Level.NINTH));
+    for (String text : List.of("41\n", " 41", "\t41 \r\n", " ".repeat(62) + "41")) {
+      cluster.apply(put("k", text));
+      assertEquals(new NotANumber(), cluster.apply(add("k", 1)), text);
+      newest.apply(put("k", text));
+      newest.apply(Added.class, add("k", 1));
+      assertEquals("42", newest.value("k"));
+    }
+    for (String text :
+        List.of(
+            " ", "-", "4 1", "- 1", " 01", "41\0", "-9223372036854775809", " ".repeat(64) + 1)) {
+      newest.apply(put("k", text));
+      assertEquals(new NotANumber(), newest.apply(add("k", 1)), text);
+    }
+  }
+
+  @Test
+  void ttlAppliesOnlyToACounterThatTheAdditionCreates() {
+    TestMachine newest = TestMachine.newest();
+    Add limited =
+        new Add(b("k"), 1, new Always(), List.of(), false, new Bounds(0, 2), new OwnTtl(5_000, 1));
+    assertEquals(new Failure.LevelTooLow(10), cluster.apply(limited));
+    LeaseId lease = newest.apply(Added.class, limited).meta().lease();
+    newest.after(4_000);
+    assertEquals(lease, newest.apply(Added.class, limited).meta().lease());
+    assertEquals(new Failure.OutOfBounds(2, 3, 2), newest.apply(limited));
+    newest.after(1_001);
+    assertEquals(1, newest.apply(Added.class, limited).value(), "a new window has begun");
+
+    newest.apply(put("k", "0"));
+    assertNull(newest.apply(Added.class, limited).meta().lease());
+  }
+
+  @Test
+  void counterComparesAsANumberAndAMissingOneAsZero() {
+    TestMachine newest = TestMachine.newest();
+    newest.apply(put("ten", "10\n"));
+    newest.apply(put("text", "ten"));
+    assertEquals(List.of(Operator.NOT_EQUAL, Operator.GREATER), holding(newest, "ten", 9));
+    assertEquals(List.of(Operator.EQUAL), holding(newest, "ten", 10));
+    assertEquals(List.of(Operator.NOT_EQUAL, Operator.LESS), holding(newest, "missing", 1));
+    assertEquals(List.of(), holding(newest, "text", 0));
+    assertEquals(new Failure.LevelTooLow(10), cluster.apply(compare("ten", Operator.EQUAL, 0)));
+  }
+
+  private static List<Operator> holding(TestMachine machine, String key, long number) {
+    return Stream.of(Operator.values())
+        .filter(operator -> machine.apply(compare(key, operator, number)) instanceof Result.TxnDone)
+        .toList();
+  }
+
+  private static Command compare(String key, Operator operator, long number) {
+    Compare compare = new Compare.Keys(KeyRange.of(b(key)), new Operand.Counter(number), operator);
+    return new Command.Txn(new Transaction(List.of(compare), List.of(), null), List.of());
   }
 
   @Test

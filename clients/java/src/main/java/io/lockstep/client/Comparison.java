@@ -45,6 +45,12 @@ public interface Comparison {
       return value(operator, Bytes.of(value));
     }
 
+    /**
+     * Compares the value as the number of a counter. A key that does not exist counts as 0. The
+     * comparison is false if the value is no such number.
+     */
+    Comparison value(Operator operator, long number);
+
     /** The key is on the lease with this id. */
     Comparison hasLease(String leaseId);
   }

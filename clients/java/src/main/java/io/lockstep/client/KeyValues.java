@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -183,6 +184,19 @@ public interface KeyValues {
    * it is outside these bounds.
    */
   OptionalLong addWithin(String key, long delta, long min, long max, Condition... conditions);
+
+  /**
+   * Adds to a counter, and returns the sum. If the addition creates the key, the key is deleted
+   * after {@code ttl}. Later additions do not restart that time.
+   */
+  long add(String key, long delta, Duration ttl, Condition... conditions);
+
+  /**
+   * Adds to a counter within bounds, and gives a key that it creates a time to live. That is a rate
+   * limit: it returns nothing from the moment at which the window is full until the key expires.
+   */
+  OptionalLong addWithin(
+      String key, long delta, long min, long max, Duration ttl, Condition... conditions);
 
   /** Starts {@link #add(String, long, Condition...)}. */
   CompletableFuture<Long> addAsync(String key, long delta, Condition... conditions);

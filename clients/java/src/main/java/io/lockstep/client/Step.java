@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import io.lockstep.client.internal.TransactionPart;
+import java.time.Duration;
 
 /**
  * A step of a {@link Transaction}. It sees the changes of earlier steps. A branch may change a key
@@ -32,6 +33,11 @@ public interface Step {
    */
   static Step addWithin(String key, long delta, long min, long max) {
     return TransactionPart.addWithin(Bytes.of(key), delta, min, max);
+  }
+
+  /** Adds to a counter within bounds. If the step creates the key, it expires after {@code ttl}. */
+  static Step addWithin(String key, long delta, long min, long max, Duration ttl) {
+    return TransactionPart.addWithin(Bytes.of(key), delta, min, max, ttl);
   }
 
   /** Reads a key for {@link TransactionResult#get}. */

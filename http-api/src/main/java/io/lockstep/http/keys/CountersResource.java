@@ -7,25 +7,32 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.KeyCondition;
+import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /v1/counters/{name}:add}: adds to a counter. A counter is a key whose value is a
  * decimal integer.
  */
 public final class CountersResource {
+  private final Coordinator coordinator;
   private final Mutations mutations;
 
-  public CountersResource(Mutations mutations) {
+  public CountersResource(Coordinator coordinator, Mutations mutations) {
+    this.coordinator = coordinator;
     this.mutations = mutations;
   }
 
@@ -43,10 +50,11 @@ public final class CountersResource {
           JsonBody json = JsonBody.parse(body);
           long delta = json.integer("delta");
           Bounds bounds = bounds(json);
+          OwnTtl ttl = ttl(json, coordinator::nonce);
           json.finish();
           mutations.submit(
               exchange,
-              new Command.Add(name, delta, condition, guards, returnCurrent, bounds),
+              new Command.Add(name, delta, condition, guards, returnCurrent, bounds, ttl),
               json,
               (x, applied, result) -> added(x, name, applied, result));
         });
@@ -60,6 +68,12 @@ public final class CountersResource {
       throw json.refuse("min", "must not be greater than max");
     }
     return bounds;
+  }
+
+  /** Reads the optional field {@code ttl}. */
+  static @Nullable OwnTtl ttl(JsonBody json, LongSupplier nonces) {
+    long millis = TimeToLive.of(json, -1);
+    return millis < 0 ? null : new OwnTtl(millis, nonces.getAsLong());
   }
 
   private static void added(

@@ -166,7 +166,10 @@ final class TxnBody {
       case "create_revision" -> new Operand.CreateRevision(json.number("create_revision", 0, 0));
       case "version" -> new Operand.Version(json.number("version", 0, 0));
       case "lease" -> new Operand.OfLease(withoutLease ? null : json.lease("lease"));
-      default -> new Operand.Value(value(json));
+      default -> {
+        Long number = json.bareInteger("value");
+        yield number == null ? new Operand.Value(value(json)) : new Operand.Counter(number);
+      }
     };
   }
 
@@ -212,7 +215,11 @@ final class TxnBody {
       case "put" -> put(json, key);
       case "add" -> {
         Keys.require(key);
-        yield new Operation.Add(key, json.integer("delta"), CountersResource.bounds(json));
+        yield new Operation.Add(
+            key,
+            json.integer("delta"),
+            CountersResource.bounds(json),
+            CountersResource.ttl(json, nonces));
       }
       case "get" -> get(json, key);
       default -> delete(json, key);

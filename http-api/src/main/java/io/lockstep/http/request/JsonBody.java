@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -352,6 +353,21 @@ public final class JsonBody {
     Long integer = value.isTextual() ? parseInteger(value.textValue()) : exact(value);
     if (integer == null) {
       throw refuse(name, NOT_64_BITS);
+    }
+    normalized.put(name, () -> LongNode.valueOf(integer));
+    return integer;
+  }
+
+  /** An integer of 64 bits that is written as a JSON number; null if the field is no number. */
+  public @Nullable Long bareInteger(String name) {
+    if (!node.path(name).isNumber()) {
+      return null;
+    }
+    JsonNode value = Objects.requireNonNull(read(name));
+    boolean fits = value.isIntegralNumber() && value.canConvertToLong();
+    Long integer = fits ? Long.valueOf(value.longValue()) : exact(value);
+    if (integer == null) {
+      throw refuse(name, "must be a string, or an integer of 64 bits");
     }
     normalized.put(name, () -> LongNode.valueOf(integer));
     return integer;

@@ -90,7 +90,7 @@ class TxnStatusTest {
         badField(condition("{\"key\":\"a\",\"version\":1,\"op\":\"==\"}")),
         badField(condition("{\"key\":\"a\",\"exists\":1}")),
         badField(condition("{\"key\":\"a\",\"lease\":\"x\"}")),
-        badField(condition("{\"key\":\"a\",\"value\":7}")),
+        badField(condition("{\"key\":\"a\",\"value\":true}")),
         badField(condition("{\"key\":\"a\",\"value_base64\":\"*\"}")),
         badField(condition("{\"lock\":\"a\"}")),
         badField(condition("{\"lock\":\"a\",\"token\":0}")),

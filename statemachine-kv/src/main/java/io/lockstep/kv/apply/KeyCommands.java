@@ -31,12 +31,15 @@ import io.lockstep.kv.command.LeaseBinding.Detach;
 import io.lockstep.kv.command.LeaseBinding.KeepLease;
 import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
+import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Added;
 import io.lockstep.kv.command.Result.KeyPut;
 import io.lockstep.kv.command.Result.KeysDeleted;
 import io.lockstep.kv.command.Result.TtlKeyPut;
+import io.lockstep.kv.key.CounterValue;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.map.MapCursor;
@@ -147,7 +150,8 @@ final class KeyCommands {
     if (refusal == null) {
       refusal = conditionRefusal(add.condition(), previous, add.returnCurrent());
     }
-    return refusal == null ? add(draft, add.key(), add.delta(), add.bounds(), previous) : refusal;
+    Operation.Add addition = new Operation.Add(add.key(), add.delta(), add.bounds(), add.ttl());
+    return refusal == null ? add(draft, addition, previous) : refusal;
   }
 
   /**
@@ -155,12 +159,19 @@ final class KeyCommands {
    *
    * @param previous the counter's record; null if it does not exist
    */
-  static Result add(
-      Draft draft, Bytes key, long delta, Bounds bounds, @Nullable KeyRecord previous) {
-    Long before = previous == null ? Long.valueOf(0) : CounterValue.parse(previous.value());
+  static Result add(Draft draft, Operation.Add add, @Nullable KeyRecord previous) {
+    OwnTtl ttl = add.ttl();
+    // An existing counter does not use the ttl, but a wrong one must not fail only in a new window.
+    Failure refusal = ttl == null ? null : LeaseCommands.ttlRefusal(draft, ttl.ttlMillis());
+    if (refusal != null) {
+      return refusal;
+    }
+    Long before = previous == null ? Long.valueOf(0) : number(draft, previous.value());
     if (before == null) {
       return new NotANumber();
     }
+    long delta = add.delta();
+    Bounds bounds = add.bounds();
     long sum = before + delta;
     if (((before ^ sum) & (delta ^ sum)) < 0) {
       // The sum overflowed: its sign differs from the signs of both numbers.
@@ -170,11 +181,16 @@ final class KeyCommands {
       return new OutOfBounds(before, sum, sum < bounds.min() ? bounds.min() : bounds.max());
     }
     String contentType = previous == null ? CounterValue.CONTENT_TYPE : previous.contentType();
-    LeaseBinding lease = previous == null ? new Detach() : new KeepLease();
-    Result put = put(draft, plainPut(key, CounterValue.print(sum), contentType, lease));
-    return put instanceof KeyPut(KeyMeta meta, boolean created)
-        ? new Added(meta, sum, created)
-        : put;
+    LeaseBinding lease = previous != null ? new KeepLease() : ttl != null ? ttl : new Detach();
+    Result put = put(draft, plainPut(add.key(), CounterValue.print(sum), contentType, lease));
+    if (put instanceof TtlKeyPut done) {
+      return new Added(done.meta(), sum, done.created());
+    }
+    return put instanceof KeyPut done ? new Added(done.meta(), sum, done.created()) : put;
+  }
+
+  private static @Nullable Long number(Draft draft, Bytes value) {
+    return draft.level >= Level.TENTH ? CounterValue.parse(value) : CounterValue.parseExact(value);
   }
 
   /** A put without guards or condition. */

@@ -1,6 +1,5 @@
 package io.lockstep.kv.apply;
 
-import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.ConditionsFalse;
@@ -126,10 +125,10 @@ final class Transactions {
     return switch (operation) {
       case Operation.Put(Bytes key, Bytes value, String contentType, LeaseBinding lease) ->
           KeyCommands.put(draft, KeyCommands.plainPut(key, value, contentType, lease));
-      case Operation.Add(Bytes key, long delta, Bounds bounds) ->
-          KeyCommands.lengthInvalid(draft, key)
+      case Operation.Add add ->
+          KeyCommands.lengthInvalid(draft, add.key())
               ? new KeyLengthInvalid(Limits.keyBytesMax(draft.level))
-              : KeyCommands.add(draft, key, delta, bounds, draft.keys.get(key));
+              : KeyCommands.add(draft, add, draft.keys.get(add.key()));
       case Operation.Get get -> get(get);
       case Operation.Delete(KeyRange range, long limit) -> delete(range, limit);
       case Operation.Find(KeyQuery query) -> find(query);

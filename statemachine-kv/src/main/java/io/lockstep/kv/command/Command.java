@@ -66,6 +66,7 @@ public sealed interface Command {
    *
    * @param delta may be negative
    * @param bounds the command fails if the sum is outside them
+   * @param ttl the lease of the key if the command creates it; null for none
    */
   record Add(
       Bytes key,
@@ -73,10 +74,22 @@ public sealed interface Command {
       KeyCondition condition,
       List<LockGuard> guards,
       boolean returnCurrent,
-      Bounds bounds)
+      Bounds bounds,
+      LeaseBinding.@Nullable OwnTtl ttl)
       implements Command, Guarded, Conditional {
     public Add {
       guards = List.copyOf(guards);
+    }
+
+    /** Adds without a time to live. */
+    public Add(
+        Bytes key,
+        long delta,
+        KeyCondition condition,
+        List<LockGuard> guards,
+        boolean returnCurrent,
+        Bounds bounds) {
+      this(key, delta, condition, guards, returnCurrent, bounds, null);
     }
 
     /** Adds without bounds. */

@@ -74,6 +74,7 @@ final class CommandCodec {
   private static final int ETCD_COMPACT = 60;
   private static final int ADD_BOUNDED = 102;
   private static final int SET_LEADER_ZONE = 103;
+  private static final int ADD_WITH_TTL = 104;
   private static final int COMPACT_GRANTS = 129;
 
   private CommandCodec() {}
@@ -123,7 +124,7 @@ final class CommandCodec {
           AccessCodec.write(out.u8(CHANGE_ACCESS).varint(ifVersion), change);
       case RaiseLevel raise -> out.u8(RAISE_LEVEL).varint(raise.level());
       case RaiseRevision raise -> out.u8(RAISE_REVISION).varint(raise.revision());
-      case Add add -> writeAdd(out.u8(add.bounds().isNone() ? 13 : ADD_BOUNDED), add);
+      case Add add -> writeAdd(out, add);
       case OfIds ids -> IdCommandCodec.write(out, ids);
       case Command.OfBackups backups -> BackupCodec.write(out, backups);
       case Command.OfTree tree -> TreeCodec.write(out, tree);
@@ -155,7 +156,7 @@ final class CommandCodec {
       case COMPACT_GRANTS -> new Compact(in.varint(), Fields.number(in) + 1);
       case ETCD_COMPACT -> new EtcdCompact(in.varint());
       case 12 -> new SetLimits(LimitsCodec.read(in));
-      case 13, ADD_BOUNDED -> readAdd(in, tag);
+      case 13, ADD_BOUNDED, ADD_WITH_TTL -> readAdd(in, tag);
       case 15 -> readLabelledGrant(in);
       case 14 -> new Txn(TxnCodec.read(in), GuardCodec.readList(in));
       case LockCodec.RELEASE -> LockCodec.readRelease(in);
@@ -253,9 +254,13 @@ final class CommandCodec {
       case 0 -> new Detach();
       case 1 -> new KeepLease();
       case 2 -> new Attach(FieldCodec.leaseId(in));
-      case 3 -> new OwnTtl(FieldCodec.millis(in), in.i64());
+      case 3 -> readTtl(in);
       default -> throw new Malformed("unknown lease binding " + tag);
     };
+  }
+
+  static OwnTtl readTtl(ByteReader in) {
+    return new OwnTtl(FieldCodec.millis(in), in.i64());
   }
 
   private static LeaseGrant readLabelledGrant(ByteReader in) {
@@ -267,10 +272,11 @@ final class CommandCodec {
   }
 
   private static void writeAdd(ByteWriter out, Add add) {
+    out.u8(add.ttl() != null ? ADD_WITH_TTL : add.bounds().isNone() ? 13 : ADD_BOUNDED);
     out.bytes(add.key()).i64(add.delta());
     writeCondition(out, add.condition());
     GuardCodec.write(out, add.guards());
-    add.bounds().write(out.bool(add.returnCurrent()));
+    add.bounds().write(out.bool(add.returnCurrent()), add.ttl());
   }
 
   private static Add readAdd(ByteReader in, int tag) {
@@ -280,7 +286,12 @@ final class CommandCodec {
         readCondition(in),
         GuardCodec.readList(in),
         in.bool(),
-        tag == ADD_BOUNDED ? Bounds.read(in) : Bounds.NONE);
+        switch (tag) {
+          case ADD_BOUNDED -> Bounds.read(in);
+          case ADD_WITH_TTL -> Bounds.readAny(in);
+          default -> Bounds.NONE;
+        },
+        tag == ADD_WITH_TTL ? readTtl(in) : null);
   }
 
   private static Put readPut(ByteReader in) {

@@ -129,12 +129,16 @@ public record CommandTraits(
           row(1, FIRST, REMOVE, DELETES, BY_MODE, NO_OWNER, budgetOf(c), DIRECT, PLAIN);
       case Command.Add c ->
           row(2, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
-              .from(THIRD, !c.bounds().isNone());
+              .from(THIRD, !c.bounds().isNone())
+              .from(TENTH, c.ttl() != null);
       case Command.Revert c -> row(13, THIRD, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
       case Command.Undo c ->
           row(14, FOURTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c)
               .from(FIFTH, c.isStep());
-      case Command.Txn c -> ofTransaction(c).atLeast(GuardCodec.levelOf(c.transaction()));
+      case Command.Txn c ->
+          ofTransaction(c)
+              .atLeast(GuardCodec.levelOf(c.transaction()))
+              .from(TENTH, c.transaction().needsTenthLevel());
       case Command.LeaseGrant c ->
           row(formatOf(c), FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.NamedLeaseGrant _ ->

@@ -17,6 +17,12 @@ public sealed interface Operand {
   /** The value. For a missing key every comparison is false, even {@link Operator#NOT_EQUAL}. */
   record Value(Bytes value) implements Operand {}
 
+  /**
+   * The value as the number of a counter; 0 for a missing key. For a value that is no such number,
+   * every comparison is false. Needs {@link Level#TENTH}.
+   */
+  record Counter(long value) implements Operand {}
+
   /** The lease; null if the key has no lease or is missing. Null is less than every lease. */
   record OfLease(@Nullable LeaseId lease) implements Operand {}
 }

@@ -1,5 +1,6 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,12 @@ public sealed interface Operation {
    *
    * @param delta may be negative
    */
-  record Add(Bytes key, long delta, Bounds bounds) implements Operation {
+  record Add(Bytes key, long delta, Bounds bounds, @Nullable OwnTtl ttl) implements Operation {
+    /** Adds without a time to live. */
+    public Add(Bytes key, long delta, Bounds bounds) {
+      this(key, delta, bounds, null);
+    }
+
     /** Adds without bounds. */
     public Add(Bytes key, long delta) {
       this(key, delta, Bounds.NONE);

@@ -64,6 +64,20 @@ public record Transaction(
                 || step instanceof Operation.Nested(Transaction inner) && inner.hasBounds());
   }
 
+  /** Whether this transaction, or a nested one, compares a counter or gives one a time to live. */
+  boolean needsTenthLevel() {
+    for (int i = 0; i < conditions.size(); i++) {
+      if (conditions.get(i) instanceof Compare.Keys keys
+          && keys.operand() instanceof Operand.Counter) {
+        return true;
+      }
+    }
+    return anyOperation(
+        step ->
+            step instanceof Operation.Add add && add.ttl() != null
+                || step instanceof Operation.Nested(Transaction inner) && inner.needsTenthLevel());
+  }
+
   /** Whether an operation of either branch matches. Does not look into nested transactions. */
   boolean anyOperation(Predicate<Operation> test) {
     return any(then, test) || otherwise != null && any(otherwise, test);

@@ -92,6 +92,7 @@ final class TxnCodec {
       case Operand.Version(long version) -> out.u8(2).varint(version);
       case Operand.Value(Bytes value) -> out.u8(3).bytes(value);
       case Operand.OfLease(LeaseId lease) -> Fields.write(out.u8(4), lease);
+      case Operand.Counter(long value) -> out.u8(5).i64(value);
     }
   }
 
@@ -103,6 +104,7 @@ final class TxnCodec {
       case 2 -> new Operand.Version(in.varint());
       case 3 -> new Operand.Value(FieldCodec.bytes(in, CommandCodec.VALUE_BYTES_MAX));
       case 4 -> new Operand.OfLease(Fields.lease(in));
+      case 5 -> new Operand.Counter(in.i64());
       default -> throw new Malformed("unknown operand " + tag);
     };
   }
@@ -125,8 +127,10 @@ final class TxnCodec {
           out.u8(0).bytes(key).bytes(value).text(contentType);
           CommandCodec.write(out, lease);
         }
-        case Operation.Add(Bytes key, long delta, Bounds bounds) ->
-            bounds.write(out.u8(bounds.isNone() ? 1 : 7).bytes(key).i64(delta));
+        case Operation.Add(Bytes key, long delta, Bounds bounds, LeaseBinding.OwnTtl ttl) -> {
+          int tag = ttl != null ? 8 : bounds.isNone() ? 1 : 7;
+          bounds.write(out.u8(tag).bytes(key).i64(delta), ttl);
+        }
         case Operation.Get(KeyRange range, int limit, boolean keysOnly) -> {
           write(out.u8(2), range);
           out.varint(limit).bool(keysOnly);
@@ -180,6 +184,8 @@ final class TxnCodec {
       case 5 -> new Operation.Find(KeyQueryCodec.read(in));
       case 6 -> new Operation.Rewrite(in.bytes(), content(), CommandCodec.readBinding(in));
       case 7 -> new Operation.Add(in.bytes(), in.i64(), Bounds.read(in));
+      case 8 ->
+          new Operation.Add(in.bytes(), in.i64(), Bounds.readAny(in), CommandCodec.readTtl(in));
       default -> throw new Malformed("unknown operation " + tag);
     };
   }

@@ -115,9 +115,18 @@ public final class TxnEvaluator {
           operator.holds(Long.compare(record == null ? 0 : record.meta().version(), version));
       case Operand.Value(Bytes value) ->
           record != null && operator.holds(compare(record.value(), value));
+      case Operand.Counter(long value) -> {
+        Long stored = record == null ? Long.valueOf(0) : number(record.value());
+        yield stored != null && operator.holds(Long.compare(stored, value));
+      }
       case Operand.OfLease(LeaseId lease) ->
           operator.holds(LEASES.compare(record == null ? null : record.meta().lease(), lease));
     };
+  }
+
+  private @Nullable Long number(Bytes stored) {
+    meter.bytes(Math.min(stored.length(), CounterValue.BYTES_MAX));
+    return CounterValue.parse(stored);
   }
 
   private int compare(Bytes stored, Bytes given) {

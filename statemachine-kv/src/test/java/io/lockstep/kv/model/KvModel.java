@@ -140,6 +140,11 @@ public final class KvModel {
   }
 
   private Result execute(Command command) {
+    if (level < 10
+        && (command instanceof Add add && add.ttl() != null
+            || command instanceof Txn txn && ModelTxns.needsTenthLevel(txn.transaction()))) {
+      return new LevelTooLow(10);
+    }
     if (level < 6 && (command instanceof EditNodes || command instanceof AddPart)) {
       return new LevelTooLow(6);
     }

@@ -129,8 +129,11 @@ public final class ModelKeys {
     if (failure != null) {
       return failure;
     }
-    String text = before == null ? "0" : before.value().utf8();
-    if (!text.matches("0|-?[1-9][0-9]{0,18}") || !fits(new BigInteger(text))) {
+    if (add.ttl() != null && !model.leases.ttlAllowed(add.ttl().ttlMillis())) {
+      return model.leases.ttlFailure();
+    }
+    String text = number(before, model.level >= 10);
+    if (text == null) {
       return new NotANumber();
     }
     BigInteger sum = new BigInteger(text).add(BigInteger.valueOf(add.delta()));
@@ -151,13 +154,22 @@ public final class ModelKeys {
                 add.key(),
                 value,
                 type,
-                before == null ? new Detach() : new KeepLease(),
+                before != null ? new KeepLease() : add.ttl() != null ? add.ttl() : new Detach(),
                 new Always(),
                 List.of(),
                 false));
-    return result instanceof KeyPut done
-        ? new Added(done.meta(), sum.longValueExact(), done.created())
-        : result;
+    return result instanceof Failure
+        ? result
+        : new Added(records.get(add.key()).meta(), sum.longValueExact(), before == null);
+  }
+
+  /** The number of a counter, as text; null if the key has another value. */
+  static @Nullable String number(@Nullable KeyRecord record, boolean allowsBlanks) {
+    String text = record == null ? "0" : record.value().utf8();
+    if (allowsBlanks && text.length() <= 64) {
+      text = text.replaceAll("\\A[ \t\r\n]+|[ \t\r\n]+\\z", "");
+    }
+    return text.matches("0|-?[1-9][0-9]{0,18}") && fits(new BigInteger(text)) ? text : null;
   }
 
   private static boolean fits(BigInteger number) {

@@ -121,7 +121,8 @@ final class ModelTxns {
                   false));
       case Operation.Add add ->
           model.keys.add(
-              new Add(add.key(), add.delta(), new Always(), List.of(), false, add.bounds()));
+              new Add(
+                  add.key(), add.delta(), new Always(), List.of(), false, add.bounds(), add.ttl()));
       case Operation.Get get -> get(get);
       case Operation.Delete delete -> delete(delete);
       case Operation.Find find -> find(find.query());
@@ -206,6 +207,20 @@ final class ModelTxns {
         && (bounds.createMax() == 0 || bounds.createMax() >= meta.createRevision());
   }
 
+  /** Whether a transaction compares a counter, or gives one a time to live. */
+  static boolean needsTenthLevel(Transaction txn) {
+    List<Operation> steps = new ArrayList<>(txn.then());
+    steps.addAll(txn.otherwise() == null ? List.of() : txn.otherwise());
+    return txn.conditions().stream()
+            .anyMatch(one -> one instanceof Compare.Keys(_, Operand.Counter _, _))
+        || steps.stream()
+            .anyMatch(
+                step ->
+                    step instanceof Operation.Add add && add.ttl() != null
+                        || step instanceof Operation.Nested(Transaction inner)
+                            && needsTenthLevel(inner));
+  }
+
   private static int order(KeyQuery.Target target, KeyRecord one, KeyRecord other) {
     return switch (target) {
       case KEY -> one.key().compareTo(other.key());
@@ -288,6 +303,10 @@ final class ModelTxns {
           holds(keys.operator(), record == null ? 0 : record.meta().version(), e.version());
       case Operand.Value e ->
           record != null && holds(keys.operator(), record.value().compareTo(e.value()), 0);
+      case Operand.Counter e -> {
+        String number = ModelKeys.number(record, true);
+        yield number != null && holds(keys.operator(), Long.parseLong(number), e.value());
+      }
       case Operand.OfLease e ->
           holds(
               keys.operator(), order(record == null ? null : record.meta().lease(), e.lease()), 0);

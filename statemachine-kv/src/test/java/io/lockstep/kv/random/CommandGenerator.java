@@ -65,6 +65,7 @@ public final class CommandGenerator {
   private final Remembered<Long> revisions;
   private final Remembered<Request> keyedRequests;
   private final TxnGenerator txns;
+  private final CounterGenerator counters;
   private final IdGenerator ids;
   private final LockGenerator locks;
   private final ShardGenerator shards;
@@ -78,6 +79,7 @@ public final class CommandGenerator {
   public CommandGenerator(long seed, Profile profile) {
     random = new SplittableRandom(seed);
     this.profile = profile;
+    counters = new CounterGenerator(seed);
     ids = new IdGenerator(random);
     leases = new Remembered<>(random);
     revisions = new Remembered<>(random);
@@ -192,7 +194,7 @@ public final class CommandGenerator {
   }
 
   private Command command() {
-    return choosesShards() ? shards.next() : otherCommand();
+    return choosesShards() ? shards.next() : counters.vary(otherCommand());
   }
 
   private Command otherCommand() {
@@ -201,7 +203,8 @@ public final class CommandGenerator {
       return put();
     }
     if (kind < 19) {
-      return new Add(counter(), delta(), condition(), guards(), random.nextBoolean(), bounds());
+      return new Add(
+          counter(), txns.delta(), condition(), guards(), random.nextBoolean(), bounds());
     }
     if (kind < 26) {
       return new Txn(txns.next(0), guards());
@@ -296,11 +299,12 @@ public final class CommandGenerator {
     return this;
   }
 
-  /** Adds resizes that stop all tasks, forced releases that name a lease, and intervals. */
+  /** Adds the commands and options of the tenth level. */
   public CommandGenerator withTenthLevel() {
     shards.addTenthLevel();
     locks.addTenthLevel();
     ids.addTenthLevel();
+    counters.addTenthLevel();
     return this;
   }
 
@@ -362,14 +366,6 @@ public final class CommandGenerator {
 
   private Bounds bounds() {
     return allGuards && requestCount % 3 == 0 ? new Bounds(0, requestCount % 20) : Bounds.NONE;
-  }
-
-  private long delta() {
-    return switch (random.nextInt(6)) {
-      case 0 -> Long.MAX_VALUE - random.nextInt(3);
-      case 1 -> Long.MIN_VALUE + random.nextInt(3);
-      default -> random.nextInt(-50, 50);
-    };
   }
 
   private Bytes value() {
@@ -467,11 +463,6 @@ public final class CommandGenerator {
     @Override
     public Bounds bounds() {
       return CommandGenerator.this.bounds();
-    }
-
-    @Override
-    public long delta() {
-      return CommandGenerator.this.delta();
     }
 
     @Override

@@ -37,8 +37,6 @@ final class TxnGenerator {
 
     Bytes value();
 
-    long delta();
-
     Bounds bounds();
 
     long revision();
@@ -62,6 +60,14 @@ final class TxnGenerator {
     return new Transaction(conditions, then, random.nextInt(3) == 0 ? null : operations(depth));
   }
 
+  long delta() {
+    return switch (random.nextInt(6)) {
+      case 0 -> Long.MAX_VALUE - random.nextInt(3);
+      case 1 -> Long.MIN_VALUE + random.nextInt(3);
+      default -> random.nextInt(-50, 50);
+    };
+  }
+
   private List<Operation> operations(int depth) {
     List<Operation> operations = new ArrayList<>();
     while (random.nextInt(4) > 0 && operations.size() < 6) {
@@ -76,7 +82,7 @@ final class TxnGenerator {
       return names.put();
     }
     if (kind < 9) {
-      return new Operation.Add(names.key(), names.delta(), names.bounds());
+      return new Operation.Add(names.key(), delta(), names.bounds());
     }
     if (kind < 12) {
       return new Operation.Get(range(), random.nextInt(5), random.nextBoolean());

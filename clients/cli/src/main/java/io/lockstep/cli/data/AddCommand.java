@@ -5,6 +5,7 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,7 +18,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Add to a counter, and print the sum.",
       "If the sum is outside --min and --max, the counter stays and the exit status is 1."
-    })
+    },
+    footer = "Example, a rate limit: lockstep kv add rate/ann 1 --max 100 --ttl 1m")
 public final class AddCommand extends ClusterCommand {
   @Parameters(
       index = "0",
@@ -35,6 +37,12 @@ public final class AddCommand extends ClusterCommand {
   @Option(names = "--max", paramLabel = "N", description = "The greatest sum to accept.")
   @Nullable Long max;
 
+  @Option(
+      names = "--ttl",
+      paramLabel = "DURATION",
+      description = "If the addition creates the key, delete the key after this time.")
+  @Nullable Duration ttl;
+
   @Mixin final GuardOptions guards = new GuardOptions();
 
   @Override
@@ -43,7 +51,8 @@ public final class AddCommand extends ClusterCommand {
         Json.object()
             .put("delta", Long.toString(delta))
             .put("min", Objects.toString(min, null))
-            .put("max", Objects.toString(max, null));
+            .put("max", Objects.toString(max, null))
+            .put("ttl", ttl);
     String name = Input.argument(key, "use 'lockstep txn' for a key that is not text").text();
     ApiRequest request =
         ApiRequest.post("/v1/counters/" + ApiRequest.escape(name) + ":add").body(body);

@@ -14,10 +14,12 @@ import io.lockstep.client.PutOption;
 import io.lockstep.client.Revert;
 import io.lockstep.client.Transaction;
 import io.lockstep.client.TransactionResult;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -142,9 +144,26 @@ final class KeyClient implements KeyValues {
   @Override
   public OptionalLong addWithin(
       String key, long delta, long min, long max, Condition... conditions) {
-    Request request = addition(key, KeyJson.withBounds(Json.object(), delta, min, max), conditions);
+    return addWithin(key, KeyJson.withBounds(Json.object(), delta, min, max), conditions);
+  }
+
+  @Override
+  public long add(String key, long delta, Duration ttl, Condition... conditions) {
+    Json body =
+        Json.object().put("delta", Long.toString(delta)).put("ttl", Objects.requireNonNull(ttl));
+    return new Operation<>(addition(key, body, conditions), KeyClient::sum).call(api);
+  }
+
+  @Override
+  public OptionalLong addWithin(
+      String key, long delta, long min, long max, Duration ttl, Condition... conditions) {
+    Json body = KeyJson.withBounds(Json.object(), delta, min, max);
+    return addWithin(key, body.put("ttl", Objects.requireNonNull(ttl)), conditions);
+  }
+
+  private OptionalLong addWithin(String key, Json body, Condition[] conditions) {
     return new Operation<>(
-            request,
+            addition(key, body, conditions),
             "out-of-bounds",
             response -> isSuccess(response) ? OptionalLong.of(sum(response)) : OptionalLong.empty())
         .call(api);

@@ -5,7 +5,9 @@ import io.lockstep.client.Comparison;
 import io.lockstep.client.Json;
 import io.lockstep.client.PutOption;
 import io.lockstep.client.Step;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /** A comparison or a step of a transaction, as JSON. */
 public final class TransactionPart implements Comparison, Step {
@@ -42,6 +44,12 @@ public final class TransactionPart implements Comparison, Step {
   /** Returns a step that adds to a counter within bounds. */
   public static Step addWithin(Bytes key, long delta, long min, long max) {
     return new TransactionPart(KeyJson.withBounds(KeyJson.withName("add", key), delta, min, max));
+  }
+
+  /** Returns a step that adds to a counter within bounds, and gives a new one a time to live. */
+  public static Step addWithin(Bytes key, long delta, long min, long max, Duration ttl) {
+    Json step = KeyJson.withBounds(KeyJson.withName("add", key), delta, min, max);
+    return new TransactionPart(step.put("ttl", Objects.requireNonNull(ttl)));
   }
 
   /** Returns a step that reads or deletes a key. */
@@ -101,6 +109,11 @@ public final class TransactionPart implements Comparison, Step {
     @Override
     public Comparison value(Operator operator, Bytes value) {
       return new TransactionPart(KeyJson.withValue(compared(operator), value));
+    }
+
+    @Override
+    public Comparison value(Operator operator, long number) {
+      return new TransactionPart(compared(operator).put("value", number));
     }
 
     @Override

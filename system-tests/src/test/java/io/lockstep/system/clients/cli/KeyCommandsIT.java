@@ -86,6 +86,14 @@ class KeyCommandsIT {
   }
 
   @Test
+  void addAcceptsALineEndAndGivesANewCounterItsTtl() {
+    run("kv", "put", "kc-echoed", "41\n").ok();
+    assertEquals("42\n", run("kv", "add", "kc-echoed", "1").ok());
+    String created = run("kv", "add", "kc-rate", "1", "--ttl", "1h", "--json").ok();
+    assertTrue(created.contains("\"lease\":\""), created);
+  }
+
+  @Test
   void putAppliesItsOptionsAndGetReadsThePast() {
     String first =
         run("kv", "put", "kc-options", "-1", "--ttl", "1h", "-o", "json")

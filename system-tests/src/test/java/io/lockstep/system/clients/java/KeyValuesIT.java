@@ -192,6 +192,26 @@ class KeyValuesIT {
   }
 
   @Test
+  void additionGivesANewCounterItsTtl() {
+    assertEquals(1, kv.add("kv/rate/plain", 1, LONG));
+    assertEquals(OptionalLong.of(1), kv.addWithin("kv/rate/bounded", 1, 0, 1, LONG));
+    assertEquals(OptionalLong.empty(), kv.addWithin("kv/rate/bounded", 1, 0, 1, LONG));
+    kv.txn(Transaction.of(Step.addWithin("kv/rate/step", 1, 0, 1, LONG)));
+    assertEquals(3, kv.list("kv/rate/").stream().filter(key -> key.lease().isPresent()).count());
+  }
+
+  @Test
+  void numberComparesAsANumberAlsoBeyond53Bits() {
+    kv.add("kv/large", Long.MAX_VALUE);
+    Comparison.Subject large = Comparison.key("kv/large");
+    Transaction compare =
+        Transaction.when(
+            large.value(Comparison.Operator.GREATER, Long.MAX_VALUE - 1),
+            large.value(Comparison.Operator.GREATER, 99));
+    assertTrue(kv.txn(compare.then(Step.get("kv/large"))).succeeded());
+  }
+
+  @Test
   void fixedLockIsExtendedAndReleasedAfterADelay() throws InterruptedException {
     FixedLock lock = ls.lock("fixed").tryAcquireFor(LONG).orElseThrow();
     assertEquals(Optional.empty(), ls.lock("fixed").tryAcquireFor(LONG));
