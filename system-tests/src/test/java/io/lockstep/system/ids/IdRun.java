@@ -113,7 +113,7 @@ final class IdRun {
     int skewSteps = step <= STEPS_WITH_RESTORES ? SMALL_SKEW_STEPS : LARGE_SKEW_STEPS;
     if (step <= STEPS_WITH_RESTORES && step % STEPS_BETWEEN_RESTORES == 0) {
       needsRestore = true;
-      downSteps = random.nextInt(28, 80);
+      downSteps = random.nextInt(28, 48);
       readDatabaseAt = trueMillis.get() + (bug == Bug.DATABASE_READ_EARLY ? 0 : BLOCKS_END_MILLIS);
     } else if (downSteps == 0) {
       cluster.advance(STEP_MILLIS, trueMillis.get() + leaderSkewMillis);

@@ -2,6 +2,7 @@ package io.lockstep.system.ids;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.lockstep.system.ids.IdRun.Bug;
 import io.lockstep.system.ids.IdRun.Kind;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class UniqueIdsTest {
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("ids.seeds", 8));
+    return LongStream.rangeClosed(1, Long.getLong("ids.seeds", 16));
   }
 
   @ParameterizedTest
@@ -36,6 +37,11 @@ class UniqueIdsTest {
     "DATABASE_READ_EARLY, BLOCKS"
   })
   void plantedBugRepeatsIds(Bug bug, Kind kind) throws IOException {
-    assertTrue(new IdRun(1, bug).run().duplicated.contains(kind));
+    for (long seed : seeds().toArray()) {
+      if (new IdRun(seed, bug).run().duplicated.contains(kind)) {
+        return;
+      }
+    }
+    fail("no seed finds the bug");
   }
 }

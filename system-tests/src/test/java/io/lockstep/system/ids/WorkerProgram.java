@@ -38,6 +38,7 @@ final class WorkerProgram {
   private long monotonicMillis;
   private long skewMillis;
   private long lastTimestamp;
+  private int cutOffSteps;
   private int pausedSteps;
   private boolean pauseStopsClock;
 
@@ -50,11 +51,17 @@ final class WorkerProgram {
   /** Lets one step pass, and returns an id if the program can make one. */
   OptionalLong step(long trueMillis) {
     monotonicMillis += pausedSteps > 0 && pauseStopsClock ? 0 : IdRun.STEP_MILLIS;
+    // After an outage, some programs find the cluster late, and go on with their old limits.
+    if (cluster.isDown && cutOffSteps == 0) {
+      cutOffSteps = random.nextBoolean() ? 1 : random.nextInt(1, 100);
+    } else if (!cluster.isDown && cutOffSteps > 0) {
+      cutOffSteps--;
+    }
     if (pausedSteps > 0) {
       pausedSteps--;
       return OptionalLong.empty();
     }
-    if (lease != null && !cluster.isDown && lease.isDue()) {
+    if (lease != null && cutOffSteps == 0 && lease.isDue()) {
       renew();
     }
     try {
@@ -120,7 +127,7 @@ final class WorkerProgram {
   private SimulatedLease leaseNumber() {
     long ttl = TTLS_MILLIS[random.nextInt(TTLS_MILLIS.length)];
     LeaseWorkerId request = new LeaseWorkerId(POOL, LAYOUT.workerBits(), ttl, random.nextLong(), 0);
-    if (!(cluster.submit(request).result() instanceof WorkerLeased leased)) {
+    if (cutOffSteps > 0 || !(cluster.submit(request).result() instanceof WorkerLeased leased)) {
       throw new LockstepException("pool-exhausted", Outcome.NOT_APPLIED, "No number is free.");
     }
     int epoch = cluster.epoch();
@@ -145,7 +152,9 @@ final class WorkerProgram {
   }
 
   private void revoke(WorkerLeased worker) {
-    cluster.submit(new LeaseRevoke(worker.lease()));
+    if (cutOffSteps == 0) {
+      cluster.submit(new LeaseRevoke(worker.lease()));
+    }
   }
 
   private long nanos() {
