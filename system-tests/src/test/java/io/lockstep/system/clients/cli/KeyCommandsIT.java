@@ -89,7 +89,7 @@ class KeyCommandsIT {
   void addAcceptsALineEndAndGivesANewCounterItsTtl() {
     run("kv", "put", "kc-echoed", "41\n").ok();
     assertEquals("42\n", run("kv", "add", "kc-echoed", "1").ok());
-    String created = run("kv", "add", "kc-rate", "1", "--ttl", "1h", "--json").ok();
+    String created = run("kv", "add", "kc-rate", "1", "--ttl", "1h", "-o", "json").ok();
     assertTrue(created.contains("\"lease\":\""), created);
   }
 
