@@ -75,8 +75,6 @@ final class UndrivenCodes {
               (document, operation) -> operation.path().matches(".*:(pause|resume)"),
               "only at level 9: ContractFullAnswersTest"),
           new Exemption(
-              "sequence-waiting", (document, operation) -> true, "a restore: RestoreNumbersIT"),
-          new Exemption(
               "too-many-workers",
               (document, operation) -> true,
               "1,000 workers: LargestRequestsIT"),
