@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.kv.command.Level;
+import io.lockstep.ops.node.NewCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,15 @@ record RecordedData(Release release, Credentials credentials, String responses) 
       responses = responses.replaceAll("(\"worker_count\":0,[^}]*\"balanced\":)true", "$1false");
     }
     return new RecordedData(release, credentials, responses);
+  }
+
+  /** The same data in a new cluster. Releases up to 0.9 began each first restore at one number. */
+  RecordedData restoredAs(NewCluster cluster) {
+    String moved =
+        responses
+            .replace(Long.toString(1L << 41), Long.toString(cluster.revision()))
+            .replace(Long.toString(1L << 49), "" + cluster.sequences().firstValues().id());
+    return new RecordedData(release, credentials, moved);
   }
 
   /** The same data after the migration has raised the quota to this size. */

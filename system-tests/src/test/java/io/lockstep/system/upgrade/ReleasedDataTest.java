@@ -73,9 +73,11 @@ class ReleasedDataTest {
   @MethodSource("dataOfAllReleases")
   void dataIsWholeAfterTheMigrationAndAtTheNewestLevel(Release release, String name)
       throws Exception {
-    NodeConfig config = unpack(release, name);
-    RecordedData data = recorded(release, name);
     boolean restored = name.equals(BACKUP);
+    NodeConfig config =
+        restored ? config(directory.resolve("n1"), Journal.CHRONICLE) : unpack(release, name);
+    RecordedData recorded = recorded(release, name);
+    RecordedData data = restored ? recorded.restoredAs(restore(release)) : recorded;
     run(
         config,
         client -> {
@@ -128,17 +130,18 @@ class ReleasedDataTest {
     return RecordedData.of(release, Credentials.of(release, name), name);
   }
 
-  /** Creates a data directory from a zip file or the backup of a release. */
+  /** Creates a data directory from the backup of a release. */
+  private NewCluster restore(Release release) throws Exception {
+    Path backup = directory.resolve("backup");
+    try (InputStream in = release.open(BACKUP)) {
+      Files.copy(in, backup);
+    }
+    return restore(backup, directory.resolve("n1"), Journal.CHRONICLE);
+  }
+
+  /** Creates a data directory from a zip file of a release. */
   private NodeConfig unpack(Release release, String name) throws Exception {
     Path data = directory.resolve("n1");
-    if (name.equals(BACKUP)) {
-      Path backup = directory.resolve("backup");
-      try (InputStream in = release.open(name)) {
-        Files.copy(in, backup);
-      }
-      restore(backup, data, Journal.CHRONICLE);
-      return config(data, Journal.CHRONICLE);
-    }
     try (InputStream zip = release.open(name + ".zip")) {
       PackedDirectory.unpack(zip, data);
     }
@@ -146,9 +149,10 @@ class ReleasedDataTest {
   }
 
   /** Restores a backup as if it were one minute old. */
-  static void restore(Path backup, Path data, Journal journal) throws Exception {
+  static NewCluster restore(Path backup, Path data, Journal journal) throws Exception {
     RecoveredState origin = BackupReader.read(backup);
-    NewCluster.make(data, N1, journal, origin, EpochOffset.savedMillis(origin.state()) + 60_000, 0);
+    long wallMillis = EpochOffset.savedMillis(origin.state()) + 60_000;
+    return NewCluster.make(data, N1, journal, origin, wallMillis, 0);
   }
 
   /** Starts a node in this JVM, and sends the requests when it has migrated its data. */
