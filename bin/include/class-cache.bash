@@ -124,22 +124,25 @@ create_server_cache() { # create_server_cache LOAD_SECONDS TRAIN
   rm -rf "$scratch"
 }
 
-# Each user has a cache for the command line, which the first command creates. Without it a command only
-# starts more slowly, so no failure here is an error. TRAIN is a function. Its argument is the option
-# that makes the JVM write the cache.
+# Each user has a cache for the command line, which the first command creates, unless a valid one is beside
+# the folder of the jars, as in the image. Without a cache a command only starts more slowly, so no failure
+# here is an error. TRAIN is a function. Its argument is the option that makes the JVM write the cache.
 # shellcheck disable=SC2034 # lockstep-cli uses cache_flags.
 use_cli_cache() { # use_cli_cache TRAIN
   local folder=${LOCKSTEP_CACHE:-$user_cache_folder} sums
   [ -n "${LOCKSTEP_CACHE:-}" ] || is_package || folder=${cli_lib%/*}
-  [ -d "$folder" ] || mkdir -p "$folder" 2> /dev/null || return 0
-  # The JVM executes what the cache holds. Under sudo, HOME can be that of another user.
-  [ -O "$folder" ] || return 0
   # The first checksum names the cache, and the others are those of the jars. One call saves a process.
   sums=$(printf '%s\n' "$cli_lib" "$java_file" | cksum - "$cli_lib"/*.jar)
-  cache=$folder/cli-${sums%% *}.classes
+  cache=${cli_lib%/*}/cli-${sums%% *}.classes
   cache_made_with=$cli_lib$'\n'$java_release${sums#*$'\n'}
-  if ! cache_record_matches || { [ -f "$cache" ] && ! cache_is_intact; }; then
-    { [ -w "$folder" ] && (create_cli_cache "$1"); } || return 0
+  if [ -n "${LOCKSTEP_CACHE:-}" ] || ! cache_record_matches || ! cache_is_intact; then
+    [ -d "$folder" ] || mkdir -p "$folder" 2> /dev/null || return 0
+    # The JVM executes what the cache holds. Under sudo, HOME can be that of another user.
+    [ -O "$folder" ] || return 0
+    cache=$folder/${cache##*/}
+    if ! cache_record_matches || { [ -f "$cache" ] && ! cache_is_intact; }; then
+      { [ -w "$folder" ] && (create_cli_cache "$1"); } || return 0
+    fi
   fi
   if [ -f "$cache" ] && ((java_version >= 25)); then
     cache_flags=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off)

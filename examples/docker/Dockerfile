@@ -18,8 +18,10 @@ COPY LICENSE THIRD-PARTY.txt /opt/lockstep/
 # Other images and init containers copy lockstep-run from this path. An archive that Maven alone has built lacks the file.
 RUN file=/opt/lockstep/native/$(uname -m)/lockstep-run && if [ -e "$file" ]; then install "$file" /usr/local/bin; fi
 
-# The class cache makes nodes start faster. It is created here, because containers can have a read-only root file system.
-RUN ln -s /opt/lockstep/bin/lockstep /usr/local/bin/lockstep && lockstep prepare
+# Class caches make nodes and commands start faster. They are created here, because containers can have a read-only
+# root file system, and because the training would take memory from a member. Any command creates the second cache.
+RUN ln -s /opt/lockstep/bin/lockstep /usr/local/bin/lockstep && lockstep prepare \
+  && LOCKSTEP_CACHE=/opt/lockstep/lib lockstep status --help > /dev/null
 
 USER 10001:10001
 WORKDIR /var/lib/lockstep

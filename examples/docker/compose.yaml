@@ -11,6 +11,7 @@ x-node: &node
   security_opt: ["no-new-privileges:true"]
   restart: unless-stopped
   stop_grace_period: 15s
+  mem_limit: 1g # at least 256 MiB and a quarter of the heap more than LOCKSTEP_HEAP
   environment: &environment
     LOCKSTEP_HEAP: 512m
     LOCKSTEP_STOP_TIMEOUT: 15s # as stop_grace_period

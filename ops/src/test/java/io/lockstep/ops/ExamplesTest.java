@@ -126,6 +126,18 @@ class ExamplesTest {
   }
 
   @Test
+  void composeFileLimitsTheMemoryAndLeavesRoomBesideTheHeap() throws Exception {
+    for (JsonNode service : yaml("docker/compose.yaml").get(0).get("services")) {
+      int heap = mebibytes(service.at("/environment/LOCKSTEP_HEAP").asText());
+      assertTrue(mebibytes(service.get("mem_limit").asText()) >= heap + heap / 4 + 256);
+    }
+  }
+
+  private static int mebibytes(String size) {
+    return Integer.parseInt(size.replaceFirst("[mg]$", "")) * (size.endsWith("g") ? 1024 : 1);
+  }
+
+  @Test
   void composeFileMakesTheAdministratorWithTheCertificateAndPortOfAMember() throws Exception {
     JsonNode variables = yaml("docker/compose.yaml").get(0).at("/services/n1/environment");
     String command =
