@@ -28,7 +28,8 @@ spec:
                 - --
                 - /app/report
               env:
-                - {name: LOCKSTEP_ENDPOINTS, value: "https://lockstep:8400"}
+                - name: LOCKSTEP_ENDPOINTS
+                  value: https://lockstep-n1-0.lockstep-peers:8400,https://lockstep-n2-0.lockstep-peers:8400,https://lockstep-n3-0.lockstep-peers:8400
                 - {name: LOCKSTEP_CERTS, value: /etc/lockstep/tls}
               securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
               volumeMounts:

@@ -36,7 +36,8 @@ spec:
             - /app/planner
           env:
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-            - {name: LOCKSTEP_ENDPOINTS, value: "https://lockstep:8400"}
+            - name: LOCKSTEP_ENDPOINTS
+              value: https://lockstep-n1-0.lockstep-peers:8400,https://lockstep-n2-0.lockstep-peers:8400,https://lockstep-n3-0.lockstep-peers:8400
             - {name: LOCKSTEP_CERTS, value: /etc/lockstep/tls}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:

@@ -1,5 +1,5 @@
 # Three Lockstep nodes with TLS. docs/how-to/run-on-kubernetes.md has the commands that create the secrets.
-# Clients in the namespace use https://lockstep:8400 with a certificate of the cluster's CA.
+# Clients in the namespace use https://lockstep-n1-0.lockstep-peers:8400 and the same for n2 and n3, with a certificate of the cluster's CA.
 # packaging/helm/print-example generates this file from the Helm chart.
 ---
 # Refuses to evict a pod while another one is not ready. maxUnavailable would not count a StatefulSet whose pod is missing.

@@ -48,7 +48,7 @@ securityContext: {}
 # true sets no user and no group, so that OpenShift chooses them. auto does so if the cluster has OpenShift's API.
 openShift: auto
 
-# For the jobs that create certificates, create users and restart members.
+# For the jobs that create certificates, create users and restart members. Pods that only wait take just the limits.
 jobResources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 512Mi}
@@ -62,8 +62,10 @@ serviceAccount:
 
 # The Service NAME, for clients.
 service:
-  # ClusterIP, NodePort or LoadBalancer. Default: ClusterIP.
+  # ClusterIP, NodePort or LoadBalancer. Default: ClusterIP. The other two never have a port without TLS.
   type: ""
+  # The networks that may use a LoadBalancer, such as 192.0.2.0/24. Default: all.
+  loadBalancerSourceRanges: []
   annotations: {}
 # The DNS domain of Kubernetes, for the names in certificates.
 clusterDomain: cluster.local
@@ -71,10 +73,10 @@ clusterDomain: cluster.local
 zookeeper:
   # Opens port 2181 for ZooKeeper's clients, with TLS.
   enabled: false
-  # Opens port 2180 for them, without TLS.
+  # Opens port 2180 for them, without TLS. The Service NAME-plain has it.
   plain: false
 
-# Opens port 2379 for HTTP and etcd's API, without TLS.
+# Opens port 2379 for HTTP and etcd's API, without TLS. The Service NAME-plain has it.
 clientPlain: false
 
 # The time in which a member must stop. It hands its clients over meanwhile.

@@ -48,6 +48,24 @@ A new cluster needs an odd number. Any other node joins.
 {{- end }}
 {{- end }}
 
+{{/* The addresses of all members within the namespace, separated by commas. Arguments: the context, the scheme or "", and the port */}}
+{{- define "lockstep.endpoints" -}}
+{{- $name := include "lockstep.name" (first .) }}
+{{- range $index, $id := splitList " " (include "lockstep.ids" (first .).Values.members) }}
+{{- if $index }},{{ end }}{{ with index $ 1 }}{{ . }}://{{ end }}{{ $name }}-{{ $id }}-0.{{ $name }}-peers:{{ last $ }}
+{{- end }}
+{{- end }}
+
+{{/* The ports without TLS, as in a Service. */}}
+{{- define "lockstep.plainPorts" -}}
+{{- if .Values.zookeeper.plain }}
+- {name: zookeeper-plain, port: 2180, targetPort: zookeeper-plain}
+{{- end }}
+{{- if .Values.clientPlain }}
+- {name: client-plain, port: 2379, targetPort: client-plain}
+{{- end }}
+{{- end }}
+
 {{- define "lockstep.image" -}}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
@@ -163,6 +181,26 @@ priorityClassName: {{ quote . }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- $security := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
 securityContext: {{- include "lockstep.override" (list $security .Values.securityContext) | nindent 2 }}
+{{- end }}
+
+{{/* The resources of a container that only waits. A quota can demand limits. */}}
+{{- define "lockstep.idleResources" -}}
+requests: {cpu: 10m, memory: 16Mi}
+{{- with (.Values.jobResources).limits }}
+limits: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* Prefers the zone and the machine of n1, because a restore mounts the backups together with the volume of a member. Argument: the name */}}
+{{- define "lockstep.nearFirstMember" -}}
+preferredDuringSchedulingIgnoredDuringExecution:
+  {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
+  - weight: 100
+    podAffinityTerm:
+      topologyKey: {{ . }}
+      labelSelector:
+        matchLabels: {app: {{ quote $ }}, member: n1}
+  {{- end }}
 {{- end }}
 
 {{/* The zone of a member, or nothing. Arguments: the context, and the member's id */}}

@@ -36,17 +36,8 @@ spec:
         spec:
           restartPolicy: Never
           {{- include "lockstep.pod" . | nindent 10 }}
-          # The first job decides where the volume is. A restore mounts it together with the volume of a member.
           affinity:
-            podAffinity:
-              preferredDuringSchedulingIgnoredDuringExecution:
-                {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
-                - weight: 100
-                  podAffinityTerm:
-                    topologyKey: {{ . }}
-                    labelSelector:
-                      matchLabels: {app: {{ quote $name }}, member: n1}
-                {{- end }}
+            podAffinity: {{- include "lockstep.nearFirstMember" $name | nindent 14 }}
           containers:
             - name: lockstep
               image: {{ $backup.image | default (include "lockstep.image" .) | quote }}

@@ -21,6 +21,9 @@
 {{- end }}
 {{- end }}
 
+{{- if and (.Values.service).loadBalancerSourceRanges (ne (.Values.service.type | default "") "LoadBalancer") }}
+{{- fail "service.loadBalancerSourceRanges limits only a load balancer: set service.type=LoadBalancer, or remove the ranges" }}
+{{- end }}
 {{- range .Values.extraVolumes }}
 {{- if has .name (list "data" "tls") }}
 {{- fail (printf "extraVolumes has %s, but the chart has a volume of this name: use another one" .name) }}

@@ -21,5 +21,9 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   activeDeadlineSeconds: {{ mul 600 .Values.members }}
+  # The script exits with 3 if a member crashes. Another attempt would not help.
+  podFailurePolicy:
+    rules:
+      - {action: FailJob, onExitCodes: {operator: In, values: [3]}}
   template: {{- include "lockstep.jobPod" (dict "context" . "job" "restart" "script" "files/restart-members.bash" "variables" dict) | nindent 4 }}
 {{- end }}

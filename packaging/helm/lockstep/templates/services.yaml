@@ -1,4 +1,5 @@
-{{- $name := include "lockstep.name" . -}}
+{{- $name := include "lockstep.name" . }}
+{{- $plainPorts := include "lockstep.plainPorts" . | trim -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,18 +12,30 @@ spec:
   {{- with (.Values.service).type }}
   type: {{ . }}
   {{- end }}
+  {{- with (.Values.service).loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{- toYaml . | nindent 4 }}
+  {{- end }}
   selector: {app: {{ quote $name }}}
   ports:
     - {name: client, port: 8400, targetPort: client}
     {{- if .Values.zookeeper.enabled }}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
     {{- end }}
-    {{- if .Values.zookeeper.plain }}
-    - {name: zookeeper-plain, port: 2180, targetPort: zookeeper-plain}
+    {{- if and $plainPorts (eq ((.Values.service).type | default "ClusterIP") "ClusterIP") }}
+    {{- $plainPorts | nindent 4 }}
     {{- end }}
-    {{- if .Values.clientPlain }}
-    - {name: client-plain, port: 2379, targetPort: client-plain}
-    {{- end }}
+{{- with $plainPorts }}
+---
+# Passwords and tokens cross these ports unencrypted, so they are never published outside of Kubernetes.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-plain
+  labels: {app: {{ quote $name }}}
+spec:
+  selector: {app: {{ quote $name }}}
+  ports: {{- . | nindent 4 }}
+{{- end }}
 ---
 # Gives each pod a name, such as {{ $name }}-n1-0.{{ $name }}-peers. Names must resolve before the pods are ready, because nodes need each other to become ready.
 apiVersion: v1
@@ -40,9 +53,6 @@ spec:
     {{- if .Values.zookeeper.enabled }}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
     {{- end }}
-    {{- if .Values.zookeeper.plain }}
-    - {name: zookeeper-plain, port: 2180, targetPort: zookeeper-plain}
-    {{- end }}
-    {{- if .Values.clientPlain }}
-    - {name: client-plain, port: 2379, targetPort: client-plain}
+    {{- with $plainPorts }}
+    {{- . | nindent 4 }}
     {{- end }}

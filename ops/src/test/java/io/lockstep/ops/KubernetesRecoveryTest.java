@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,7 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KubernetesRecoveryTest {
   private static final Path SCRIPT = Path.of("..", "examples", "kubernetes", "recover.sh");
 
-  /** Each job succeeds, and reports the end of the log that its member's variable has. */
+  /**
+   * Each job succeeds, and reports the end of the log that its member's variable has. Only the job
+   * {@code $UNSCHEDULABLE} gets no machine.
+   */
   private static final String KUBECTL =
       """
       #!/bin/bash
@@ -23,7 +28,7 @@ class KubernetesRecoveryTest {
       case "$*" in
         'get cronjob '*) echo "${3##*-}" ;;
         'create job '*) echo "${4##*-}" >> events ;;
-        *PodScheduled*) echo True ;;
+        *PodScheduled*) [ "$(tail -n 1 events)" = "$UNSCHEDULABLE" ] || echo True ;;
         'get job '*) echo Complete ;;
         *terminated.message*) id=$(tail -n 1 events); echo "data ends with entry ${!id}. If" ;;
         'delete pvc '*) echo "delete ${4##*,}" >> events ;;
@@ -40,19 +45,30 @@ class KubernetesRecoveryTest {
   })
   void survivorHasTheHighestTermAndThenTheLongestLog(String n2, String n4, String survivor)
       throws Exception {
-    install("kubectl", KUBECTL);
-    install("sleep", "#!/bin/sh\n");
-    ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString(), "recover-n2,n4");
-    builder.redirectInput(Files.writeString(directory.resolve("answer"), "yes\n").toFile());
-    builder.environment().put("PATH", directory + ":" + System.getenv("PATH"));
-    builder.environment().put("n2", n2);
-    builder.environment().put("n4", n4);
-    Process process = builder.redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), output);
+    run("recover-n2,n4", Map.of("n2", n2, "n4", n4));
     assertEquals(
         List.of("n2", "n4", survivor, "delete member!=" + survivor),
         Files.readAllLines(directory.resolve("events")));
+  }
+
+  @Test
+  void restoreBeginsOnTheFirstVolumeThatIsNearTheBackups() throws Exception {
+    run("restore", Map.of("UNSCHEDULABLE", "restore", "WAIT_SECONDS", "1"));
+    assertEquals(
+        List.of("restore", "n2", "n2", "delete member!=n2"),
+        Files.readAllLines(directory.resolve("events")));
+  }
+
+  private void run(String command, Map<String, String> variables) throws Exception {
+    install("kubectl", KUBECTL);
+    install("sleep", "#!/bin/sh\n");
+    ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString(), command);
+    builder.redirectInput(Files.writeString(directory.resolve("answer"), "yes\n").toFile());
+    builder.environment().put("PATH", directory + ":" + System.getenv("PATH"));
+    builder.environment().putAll(variables);
+    Process process = builder.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), output);
   }
 
   private void install(String name, String script) throws Exception {

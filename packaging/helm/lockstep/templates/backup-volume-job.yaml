@@ -1,0 +1,41 @@
+{{- /* Most storage classes bind a claim only when a pod needs it, and `helm --wait` waits for that. This job is such a pod. */ -}}
+{{- define "lockstep.backupVolumePod" -}}
+{{- $name := include "lockstep.name" . -}}
+metadata: {{- include "lockstep.podMetadata" (list . (dict "app" (printf "%s.backup-volume" $name))) | nindent 2 }}
+spec:
+  restartPolicy: Never
+  {{- include "lockstep.pod" . | nindent 2 }}
+  affinity:
+    podAffinity:
+      # All machines have the same value of this label, so the pod only waits until n1 has a machine.
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - topologyKey: kubernetes.io/os
+          labelSelector:
+            matchLabels: {app: {{ quote $name }}, member: n1}
+      {{- include "lockstep.nearFirstMember" $name | nindent 6 }}
+  containers:
+    - name: lockstep
+      image: {{ include "lockstep.image" . | quote }}
+      {{- include "lockstep.container" . | nindent 6 }}
+      command: ["true"]
+      resources: {{- include "lockstep.idleResources" . | nindent 8 }}
+  # The container does not mount the volume, which a backup may be using on another machine.
+  volumes:
+    - {name: backups, persistentVolumeClaim: {claimName: {{ include "lockstep.backupClaim" . | quote }}}}
+{{- end }}
+
+{{- if and .Values.backup.enabled (not .Values.backup.storage.existingClaim) }}
+{{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (include "lockstep.backupClaim" .) }}
+{{- if ne (dig "status" "phase" "" $claim) "Bound" }}
+{{- $name := include "lockstep.name" . }}
+{{- $pod := include "lockstep.backupVolumePod" . }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # Kubernetes refuses to change a job, so each version has its own name.
+  name: {{ $name }}-backup-volume-{{ print $pod .Release.Revision | sha256sum | trunc 8 }}
+  labels: {app: {{ $name }}.backup-volume}
+spec:
+  template: {{- $pod | nindent 4 }}
+{{- end }}
+{{- end }}
