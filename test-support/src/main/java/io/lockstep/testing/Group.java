@@ -31,7 +31,8 @@ public enum Group {
   PLATFORMS(Level.ALL),
   GO_NODE(Level.ALL, "system.clients.gonode"),
   HA(Level.ALL, "system.clients.ha", "flink", "spark"),
-  PACKAGING(Level.ALL, "system.packaging");
+  PACKAGING(Level.ALL, "system.packaging"),
+  KUBERNETES(Level.ALL);
 
   /** The smallest command that runs a group. */
   enum Level {

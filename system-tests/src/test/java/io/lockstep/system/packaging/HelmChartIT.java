@@ -141,6 +141,8 @@ class HelmChartIT {
           enabled=false                        | condition: lockstep.enabled
           fullnameOverride=Locks               | cannot name a Service
           service.type=Headless                | /service/type
+          service.loadBalancerSourceRanges={a} | /service/loadBalancerSourceRanges/0
+          service.loadBalancerSourceRanges={::/0} | limits only a load balancer
           extraVolumes[0].name=data            | has a volume of this name
           certificates.clients={n4}            | belongs to a member
           podLabels.app=other                  | selects pods by this label
@@ -177,8 +179,22 @@ class HelmChartIT {
     assertEquals(
         6, all("--(zookeeper-plain=0.0.0.0:2180|client-plain=0.0.0.0:2379)", objects).size());
     assertEquals(
-        List.of("2180", "2379", "2180", "2379"),
+        List.of("2180", "2379", "2180", "2379", "2180", "2379"),
         all("port: (\\d+), targetPort: \\w+-plain", objects));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NodePort", "LoadBalancer"})
+  void publishedServiceHasNoPlainPort(String type) throws Exception {
+    String values = "--set zookeeper.plain=true,clientPlain=true,service.type=" + type;
+    List<String> services =
+        List.of(user.run(TEMPLATE + "-s templates/services.yaml " + values).split("---"));
+    assertEquals(
+        List.of(List.of("8400")),
+        services.stream()
+            .filter(service -> service.contains("type: " + type))
+            .map(service -> all("port: (\\d+)", service))
+            .toList());
   }
 
   @Test

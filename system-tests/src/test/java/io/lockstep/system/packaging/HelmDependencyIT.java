@@ -18,7 +18,7 @@ class HelmDependencyIT extends KubernetesFixture {
   @Test
   void dependencyOnTheReleasedChartKeepsItsName() throws Exception {
     useNamespace("dependency");
-    pods.leavePending(pod -> true);
+    jobs.leavePending(pod -> true);
     run(Chart.parent(Chart.released()) + "helm install shop shop");
     String before = run(SELECTORS);
     run(Chart.parent("lockstep-chart-*.tgz") + "helm upgrade shop shop");
@@ -39,13 +39,13 @@ class HelmDependencyIT extends KubernetesFixture {
   void renderedDependencyStartsNoSecondClusterUnderAnotherName(
       String namespace, String before, String after, String name) throws Exception {
     useNamespace(namespace);
-    pods.leavePending(pod -> true);
+    jobs.leavePending(pod -> true);
     run(Chart.parent("lockstep-chart-*.tgz"));
     String apply =
         "helm template shop shop --set lockstep.members=1,lockstep.%s | kubectl apply -f -";
     run(apply.formatted(before) + "; kubectl delete job --all");
     run("kubectl wait pvc data-" + name + "-n1-0 --for=create --timeout=2m");
-    pods.leavePending(pod -> pod.contains(name + ".certificates"));
+    jobs.leavePending(pod -> pod.contains(name + ".certificates"));
 
     run(apply.formatted(after));
 
@@ -53,7 +53,7 @@ class HelmDependencyIT extends KubernetesFixture {
     Program.until(
         "the end of the job", () -> get("pods", phases).matches(".*(Failed|Succeeded).*"));
     assertEquals("", run("kubectl get secrets -o name"), "members start only with certificates");
-    assertTrue(pods.logs().contains("set fullnameOverride=" + name + "."), pods.logs());
+    assertTrue(jobs.logs().contains("set fullnameOverride=" + name + "."), jobs.logs());
   }
 
   @ParameterizedTest
@@ -81,7 +81,7 @@ class HelmDependencyIT extends KubernetesFixture {
     assertFalse(hasItsSecrets(newName), "the renamed member waits for the job");
     run("kubectl wait job --all --for=jsonpath={.status.failed} --timeout=2m");
     assertFalse(hasItsSecrets(newName), "the job withholds a secret");
-    assertTrue(pods.logs().contains("set fullnameOverride=" + name + "."), pods.logs());
+    assertTrue(jobs.logs().contains("set fullnameOverride=" + name + "."), jobs.logs());
 
     String repeat =
         "kubectl delete job --all; "

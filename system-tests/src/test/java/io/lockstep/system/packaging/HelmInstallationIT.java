@@ -2,39 +2,30 @@ package io.lockstep.system.packaging;
 
 import static io.lockstep.system.packaging.Chart.block;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.system.harness.Program;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.yaml.snakeyaml.Yaml;
 
-/** Follows docs/how-to/run-on-kubernetes.md. */
-@Isolated("the API server and the members fill both processors")
+/** Checks the objects that Helm and kubectl give to the API server. No member runs. */
+@Isolated("the API server fills both processors")
 class HelmInstallationIT extends KubernetesFixture {
   private static final String UPGRADE = block("helm upgrade").strip();
-  private static final String ADMINISTRATOR = block("--roles root").strip();
   private static final String PODS = "kubectl get pods -l app=lockstep -o " + uids();
   private static final String CLAIMS = "kubectl get pvc -l app=lockstep -o " + uids();
   private static final String SECRETS =
       "kubectl get secrets --field-selector type=Opaque -o jsonpath='{.items[*].data}'";
-  private static final String AWAIT_READY =
-      "kubectl wait statefulset -l app=lockstep --for=jsonpath={.status.readyReplicas}=1"
-          + " --timeout=5m";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @Test
   void apiServerAcceptsEveryOption() throws Exception {
     useNamespace("options");
-    pods.leavePending(pod -> true);
     run(
         """
         kubectl apply -f "$FIXTURES/definitions.yaml"
@@ -45,7 +36,7 @@ class HelmInstallationIT extends KubernetesFixture {
         kubectl create job backup --from=cronjob/other-backup
         kubectl create job restore --from=cronjob/other-restore
         """);
-    awaitPods(5 + 3);
+    awaitPods(5 + 4);
 
     String zones = "{.items[*].spec.affinity.nodeAffinity..values[0]}";
     assertEquals("eu-1a eu-1b 3 eu-1a eu-1b", get("pods -l app=other", zones));
@@ -102,7 +93,6 @@ class HelmInstallationIT extends KubernetesFixture {
   @Test
   void userOfTheReleasedExampleKeepsPodsVolumesAndSecrets() throws Exception {
     useNamespace("example");
-    pods.leavePending(pod -> true);
     Files.writeString(home.resolve("values.yaml"), block("repository:"));
     run(block("certs ca").replace("NAMESPACE", "example").replace("n1 n2 n3", "n1"));
     String names = run("openssl x509 -in n1/tls.crt -noout -ext subjectAltName");
@@ -141,270 +131,27 @@ class HelmInstallationIT extends KubernetesFixture {
   }
 
   @Test
-  void releasedChartUpgradesWithItsVolumesSecretsAndSelectors() throws Exception {
+  void releasedChartUpgradesWithItsVolumesOwnSecretsAndSelectors() throws Exception {
     useNamespace("released");
-    run(block("certs ca").replaceFirst("\\{,\\.NAMESPACE.*", "") + "lockstep certs user client");
-    installReleasedChart();
-    run("lockstep kv put color blue");
-    restartAfterAllMembersCrash();
-    String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
+    run(block("certs ca").replace("NAMESPACE", "released"));
+    run("helm install lockstep " + Chart.released());
+    awaitPods(3);
+    String lasting = String.join(";", PODS, CLAIMS, SECRETS, SELECTORS);
     String before = run(lasting);
-    String oldPods = run(PODS);
 
     run(UPGRADE + " --reuse-values");
     run(UPGRADE + " --reset-values");
     assertEquals("", run("kubectl get jobs,roles -o name"));
-    renderAndApply("-s templates/certificates-job.yaml");
-    assertTrue(pods.logs().contains("this job creates nothing"), pods.logs());
-    assertEquals(oldPods, run(PODS));
-
-    String restart = UPGRADE + " --set restartAfterUpgrade=true";
-    run(restart);
-    awaitControllers();
-    assertEquals("1 1 1", get("statefulsets", "{.items[*].status.updatedReplicas}"));
-    String newPods = run(PODS);
-    run(restart);
-    assertEquals(newPods, run(PODS));
-    assertEquals(before, run(lasting));
-    assertEquals("blue", colorAt("n2"));
-    awaitAdvertised("lockstep-n1-0.lockstep-peers");
-  }
-
-  @Test
-  void releasedChartUpgradesWithTheCertificatesThatItCreated() throws Exception {
-    useNamespace("created");
-    installReleasedChart();
-    run(block("mkdir -m 700") + "lockstep kv put color blue");
-    String cluster = awaitVoters(3);
-    String lasting = String.join(";", CLAIMS, SECRETS, SELECTORS);
-    String before = run(lasting);
-    String oldPods = run(PODS);
-
-    run(UPGRADE + " --reuse-values");
-    run(UPGRADE + " --reset-values");
-    awaitControllers();
-    assertEquals(oldPods, run(PODS));
-
-    run(UPGRADE + " --set restartAfterUpgrade=true");
-    awaitControllers();
-    assertNotEquals(oldPods, run(PODS));
-    assertEquals("1 1 1", get("statefulsets", "{.items[*].status.updatedReplicas}"));
-    assertEquals(before, run(lasting));
-    assertEquals(cluster, awaitVoters(3));
-    assertEquals("blue", colorAt("n2"));
-
-    assertTrue(run("lockstep auth status").contains("Mode  off"));
-    run(UPGRADE + " --set backup.enabled=true");
-    run(block("create job first-backup"));
-  }
-
-  @Test
-  void newClusterGetsTheUsersOfTheChartAndADeletedOneStaysDeleted() throws Exception {
-    useNamespace("users");
-    String values = " --set members=1,backup.enabled=true,prometheus.monitor=true";
-    run("kubectl apply -f \"$FIXTURES/definitions.yaml\"");
-    run("kubectl wait crd --all --for=condition=established --timeout=2m");
-    run("helm install lockstep lockstep-chart-*.tgz" + values + "; " + AWAIT_READY);
-
-    run(block("create job first-backup"));
-    run(block("mkdir -m 700").replace("lockstep-client-tls", "lockstep-prometheus-tls"));
-    assertTrue(curl("n1", "lockstep", "/metrics").contains("lockstep_raft_term"));
-    fails("lockstep kv get color", "forbidden");
-
-    run(pods.exec(ADMINISTRATOR.replace("put client --roles root", "delete prometheus")));
-    run(UPGRADE + values);
-    run("kubectl wait job -l app=lockstep.users --for=condition=complete --timeout=5m");
-    assertTrue(pods.logs().contains("the role prometheus exists"), pods.logs());
-    fails("lockstep status", "lacks the permission cluster:read");
-  }
-
-  /** The pods run the present program, so an option gives the cluster the release's mode. */
-  private static void installReleasedChart() throws Exception {
-    String mode = " --set 'extraArgs={--initial-auth-mode=off}'";
-    run("helm install lockstep " + Chart.released() + mode + "; " + AWAIT_READY);
-  }
-
-  /** Returns the output of the script. */
-  private static String restartAfterAllMembersCrash() throws Exception {
-    List.of("n1", "n2", "n3").forEach(member -> pods.kill("lockstep-" + member + "-0"));
-    run("kubectl wait pdb lockstep --for=jsonpath={.status.currentHealthy}=0 --timeout=2m");
-    String output = run(RESTART);
-    assertEquals("blue", colorAt("n1"));
-    return output;
-  }
-
-  @Test
-  void renderedTrialKeepsItsCertificatesAndGrowsToThreeMembers() throws Exception {
-    useNamespace("trial");
-    renderAndApply("--set members=1");
-    run(pods.exec(ADMINISTRATOR));
-    run(block("mkdir -m 700") + "lockstep kv put color blue");
-    String cluster = awaitVoters(1);
-    String secrets = run(SECRETS);
-    renderAndApply("--set members=1,image.tag=next");
-    assertEquals(secrets, run(SECRETS));
-    run(RESTART);
-
-    renderAndApply("");
-    assertEquals(cluster, awaitVoters(3));
-    assertTrue(run(SECRETS).startsWith(secrets));
-    String output = restartAfterAllMembersCrash();
-    assertFalse(output.contains("deleted"), "the budget refuses no eviction: " + output);
-  }
-
-  /** Installs or upgrades as the tools do that only render a chart. */
-  private static void renderAndApply(String options) throws Exception {
-    run("helm template lockstep lockstep-chart-*.tgz " + options + " | kubectl apply -f -");
-    run("kubectl wait job --all --for=condition=complete --timeout=5m");
-    run(AWAIT_READY);
-  }
-
-  /** One test, because each step needs the running cluster that the step before leaves. */
-  @Test
-  void membersKeepTheirDataThroughTheStepsOfThePage() throws Exception {
-    useNamespace("default");
-    installWithoutValues();
-    run("lockstep kv put color blue");
-    String first = awaitVoters(3);
-
-    replaceLostVolume();
-    assertEquals(first, awaitVoters(3));
-    refuseToRecoverARunningCluster();
-    recoverFromLostMajority();
-    String recovered = awaitVoters(3);
-    assertNotEquals(first, recovered);
-    backUpAndRestore();
-    String restored = awaitVoters(3);
-    assertNotEquals(recovered, restored);
-    addAndRemoveMembers();
-    assertEquals(restored, awaitVoters(4));
-  }
-
-  private void installWithoutValues() throws Exception {
-    List<String> commands = block("lock first").lines().toList();
-    String notes = run(commands.get(0)).replace(" -n default", "");
-    assertTrue(notes.contains(commands.get(1)) && notes.contains(commands.get(2)), notes);
-    run(commands.get(1));
-    assertEquals("locked\n", run(pods.exec(commands.get(2))));
-    run(block("mkdir -m 700"));
-    fails("lockstep kv put color blue", "forbidden");
-    assertTrue(notes.contains(ADMINISTRATOR), notes);
-    run(pods.exec(ADMINISTRATOR));
-    awaitAdvertised("lockstep-n1-0.lockstep-peers.default.svc");
-    curl("n1", "lockstep.default.svc.cluster.local", "/readyz");
-  }
-
-  /** Also checks that the certificate of n1 is valid for this host. */
-  private static void awaitAdvertised(String host) {
-    String url = "\"https://" + host + ":" + pods.clientPort() + "\"";
-    Program.until(url, () -> curl("n1", host, "/v1/cluster").contains(url));
-  }
-
-  private void replaceLostVolume() throws Exception {
-    Path lost = pods.volume("data-lockstep-n2-0");
-    pods.kill("lockstep-n2-0");
-    run(block("member remove n2"));
-    assertNotEquals(lost, pods.volume("data-lockstep-n2-0"));
-    assertEquals("blue", colorAt("n2"));
-  }
-
-  private void refuseToRecoverARunningCluster() throws Exception {
-    String before = run(PODS) + run(CLAIMS);
-    fails("examples/kubernetes/recover.sh recover-n2 <<< yes", "the cluster has a majority");
-    fails("examples/kubernetes/recover.sh restore-file <<< no", "Nothing has changed");
-    run("kubectl create job early --from=cronjob/lockstep-recover-n1");
-    run("kubectl wait job early --for=condition=failed --timeout=2m");
-    assertTrue(pods.logs().contains("Members still have pods"), pods.logs());
-    run("kubectl delete job early");
-    assertEquals(before, run(PODS) + run(CLAIMS));
-  }
-
-  private void recoverFromLostMajority() throws Exception {
-    pods.kill("lockstep-n1-0");
-    pods.kill("lockstep-n3-0");
-    run("kubectl wait pod -l app=lockstep --for=condition=ready=false --timeout=2m");
-    String claims = run(CLAIMS);
-    fails(block("recover.sh restore-file").strip() + " <<< yes", "no volume was deleted");
-    assertEquals(claims, run(CLAIMS));
-
-    String output = run(block("recover.sh recover-n2").strip() + ",n3 <<< yes");
-    String survivor = output.replaceFirst("(?s).*Recovering from (n[23]).*", "$1");
-    assertEquals("blue", colorAt("n1"));
-    run("ls " + pods.volume("data-lockstep-" + survivor + "-0") + "/data-old-*/log");
-  }
-
-  private void backUpAndRestore() throws Exception {
-    String upload = "  suspend: true\n  command: [cp, '{}', /var/backups/lockstep/copy]\n";
-    Files.writeString(
-        home.resolve("values.yaml"), block("backup:\n") + upload, StandardOpenOption.APPEND);
-    run(UPGRADE);
-    run(block("create job first-backup"));
-    Files.move(
-        pods.volume("lockstep-backups").resolve("copy"),
-        pods.volume("data-lockstep-n1-0").resolve("restore.backup"));
-    run("lockstep kv put color red");
-
-    String before = run(PODS) + run(CLAIMS);
-    pods.leavePending(pod -> pod.contains("lockstep-backups"));
-    fails("WAIT_SECONDS=1 examples/kubernetes/recover.sh restore <<< yes", "Nothing has changed");
-    assertEquals(before, run(PODS) + run(CLAIMS));
-    // Only the volume of n1 is in another zone than the backups.
-    pods.leavePending(pod -> pod.contains("lockstep-backups") && pod.contains("data-lockstep-n1"));
-
-    run("kubectl scale statefulset -l app=lockstep --replicas=0");
-    run("kubectl wait pod -l app=lockstep --for=delete --timeout=2m");
-    run("kubectl create job file --from=cronjob/lockstep-restore-file");
-    run("kubectl wait job file --for=condition=complete --timeout=2m");
-    run("kubectl delete job file --cascade=foreground");
     run(
-        "WAIT_SECONDS=200 "
-            + block("recover.sh restore\n").strip()
-            + " --above 4000000000000000 <<< yes");
-    assertEquals("blue", colorAt("n3"));
-    assertTrue(pods.logs().matches("(?s).*beginning at revision 4\\d{15}.*"), pods.logs());
-  }
+        """
+        helm template lockstep lockstep-chart-*.tgz -s templates/certificates-job.yaml |
+          kubectl apply -f -
+        kubectl wait job --all --for=condition=complete --timeout=5m
+        """);
 
-  private void addAndRemoveMembers() throws Exception {
-    String before = run(PODS);
-    run(UPGRADE + " --set members=5,image.tag=next; " + AWAIT_READY);
-    awaitVoters(5);
-    String all = run(PODS);
-    assertTrue(all.startsWith(before), "no old pod restarts");
-
-    fails(UPGRADE + " --set members=3", "first run: lockstep member remove n4");
-    run("helm rollback lockstep");
+    assertTrue(jobs.logs().contains("this job creates nothing"), jobs.logs());
     awaitControllers();
-    assertEquals(all, run(PODS));
-
-    run(block("member remove n5") + UPGRADE + " --set members=4");
-    run(RESTART + " lockstep-n1-0");
-    assertEquals("blue", colorAt("n1"));
-  }
-
-  /** Waits until the cluster has exactly this many members, all voters. Returns its id. */
-  private static String awaitVoters(int count) throws Exception {
-    Program.until(
-        count + " voters",
-        () -> {
-          List<String> roles = cluster().get("members").findValuesAsText("role");
-          return roles.size() == count && roles.stream().allMatch("voter"::equals);
-        });
-    return cluster().get("cluster_id").asText();
-  }
-
-  private static JsonNode cluster() throws Exception {
-    return JSON.readTree(curl("n1", "lockstep", "/v1/cluster"));
-  }
-
-  private static String colorAt(String member) throws Exception {
-    return curl(member, "lockstep", "/v1/kv/color?raw");
-  }
-
-  private static String curl(String member, String host, String path) throws Exception {
-    return run(
-        ("curl -fsS --retry 60 --retry-delay 1 --cacert client/ca.crt --cert client/tls.crt"
-                + " --key client/tls.key --connect-to ::%s:%d 'https://%s%s'")
-            .formatted(PodRunner.address(member), pods.clientPort(), host, path));
+    assertEquals(before, run(lasting));
   }
 
   private static void awaitPods(int count) {

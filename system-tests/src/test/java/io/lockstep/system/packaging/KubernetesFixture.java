@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The base of the chart's tests with a real API server and real controllers. Each test has its own
- * namespace, whose pods run as processes. Subclasses share the fields, so they run in isolation.
+ * namespace, in which only the job for certificates runs. Subclasses share the fields, so they run
+ * in isolation.
  */
 @Timeout(900)
 abstract class KubernetesFixture {
@@ -32,42 +33,37 @@ abstract class KubernetesFixture {
   static Path home;
   private static EtcdServer etcd;
   private static ControlPlane kubernetes;
-  static PodRunner pods;
+  static CertificateJobs jobs;
   private static NewUser user;
 
   @BeforeAll
   static void start() throws Exception {
     ControlPlane.assumeInstalled();
     Tools.require("tini", "tini");
-    Tools.require("openssl", "openssl");
     Tools.require("curl", "curl");
     home = Files.createDirectory(folder.resolve("home"));
     user = Chart.user(home);
-    // Creates the class cache, which the image has too, and then fails for the missing options.
-    user.run("lockstep node || [ $? = 2 ]");
     etcd = new EtcdServer(Program.ETCD.resolve("etcd"), folder);
     kubernetes = new ControlPlane(folder, CONTROLLERS);
-    pods = new PodRunner(kubernetes, folder);
+    jobs = new CertificateJobs(kubernetes, folder);
     kubernetes.start(List.of(URI.create(etcd.url())));
-    pods.connect(user).set("LOCKSTEP_CERTS", "client").set("LOCKSTEP_TIMEOUT", "2m");
-    user.set("LOCKSTEP_ENDPOINTS", "https://lockstep:" + pods.clientPort());
     user.set("KUBECONFIG", kubernetes.kubeconfig());
   }
 
   @AfterAll
   static void stop() {
-    if (pods != null) {
-      pods.close();
+    if (jobs != null) {
+      jobs.close();
       kubernetes.close();
       etcd.close();
     }
   }
 
   static void useNamespace(String name) throws Exception {
-    pods.use(name);
+    jobs.use(name);
     run(
         """
-        rm -rf ca client n1 n2 n3; : > values.yaml
+        rm -rf ca n1 n2 n3; : > values.yaml
         kubectl get namespace %1$s || kubectl create namespace %1$s
         kubectl label namespace %1$s pod-security.kubernetes.io/enforce=restricted
         kubectl config set-context --current --namespace %1$s
@@ -80,29 +76,29 @@ abstract class KubernetesFixture {
   }
 
   static String run(String script) throws Exception {
-    Program program = runWithPods(script);
-    assertEquals(0, program.awaitStatus(), script + "\n" + program.log() + pods.logs());
+    Program program = runWithJobs(script);
+    assertEquals(0, program.awaitStatus(), script + "\n" + program.log() + jobs.logs());
     return program.output();
   }
 
   static void fails(String script, String cause) throws Exception {
-    runWithPods(script).failsWith(cause);
+    runWithJobs(script).failsWith(cause);
   }
 
-  /** Runs the pods until the script ends. */
-  private static Program runWithPods(String script) throws Exception {
+  /** Runs the jobs until the script ends. */
+  private static Program runWithJobs(String script) throws Exception {
     Program program = user.start(script);
     try {
       Program.until(
           script,
           () -> {
-            pods.sync();
+            jobs.sync();
             return !program.isAlive();
           });
       return program;
     } catch (ConditionTimeoutException late) {
-      PodRunner.killWithChildren(program);
-      throw new AssertionError(program.output() + program.log() + pods.logs(), late);
+      NewUser.killWithChildren(program);
+      throw new AssertionError(program.output() + program.log() + jobs.logs(), late);
     }
   }
 }

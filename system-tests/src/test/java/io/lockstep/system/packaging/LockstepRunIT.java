@@ -92,7 +92,7 @@ class LockstepRunIT {
 
   @AfterEach
   void killPrograms() {
-    programs.reversed().forEach(PodRunner::killWithChildren);
+    programs.reversed().forEach(NewUser::killWithChildren);
   }
 
   @ParameterizedTest

@@ -53,6 +53,13 @@ final class NewUser {
     return new Program(home, Path.of("/usr/bin/env"), arguments);
   }
 
+  static void killWithChildren(Program program) {
+    List<ProcessHandle> children =
+        ProcessHandle.of(program.pid()).stream().flatMap(ProcessHandle::descendants).toList();
+    children.forEach(ProcessHandle::destroyForcibly);
+    program.close();
+  }
+
   /** Starts an empty node with this launcher, and names it in {@code LOCKSTEP_ENDPOINTS}. */
   TestNodeProcess startNode(Path launcher) throws IOException {
     int port = Ports.freeWithPeers(1);
