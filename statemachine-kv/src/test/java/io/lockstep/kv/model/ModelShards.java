@@ -58,7 +58,8 @@ public final class ModelShards {
         && role.permissions().stream().anyMatch(one -> one.on() == ObjectKind.TREE)) {
       return model.level < 5 ? 5 : 0;
     }
-    if (command instanceof Command.ResizeGroup resize && !resize.keepsTasks()) {
+    if (command instanceof Command.ResizeGroup resize
+        && (!resize.keepsTasks() || resize.ifCount() > 0)) {
       return model.level < 10 ? 10 : 0;
     }
     int needed = command instanceof Command.OfShards shards && needsFifthLevel(shards) ? 5 : 4;
@@ -81,6 +82,9 @@ public final class ModelShards {
         switch (command) {
           case Command.JoinGroup join -> join(group, join);
           case Command.ReleaseShards release -> release(group, release);
+          case Command.ResizeGroup resize
+              when resize.ifCount() > 0 && resize.ifCount() != group.count ->
+              new Failure.CountDiffers(resize.ifCount(), group.count);
           case Command.ResizeGroup resize -> resize(group, resize.count(), resize.keepsTasks());
           case Command.RemoveWorker remove -> remove(group, group.workers.get(remove.worker()));
           case Command.GiveBackShards give -> giveBack(group, give);

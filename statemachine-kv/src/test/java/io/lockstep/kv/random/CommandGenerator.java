@@ -73,6 +73,7 @@ public final class CommandGenerator {
   private final GuardGenerator guardsOfAllKinds;
   private boolean allGuards;
   private boolean undoes;
+  private boolean tenthLevel;
   private boolean undoesInSteps;
   private long requestCount;
 
@@ -225,6 +226,9 @@ public final class CommandGenerator {
     if (kind < 55) {
       return allGuards && random.nextInt(8) == 0 ? locks.moveEnd(ttl()) : renew();
     }
+    if (tenthLevel && random.nextInt(7) == 0) { // Few runs reach this level, so the share is large.
+      return ids.ofTenthLevel(invalid());
+    }
     if (kind < 58) {
       return new LeaseRevoke(lease());
     }
@@ -303,7 +307,7 @@ public final class CommandGenerator {
   public CommandGenerator withTenthLevel() {
     shards.addTenthLevel();
     locks.addTenthLevel();
-    ids.addTenthLevel();
+    tenthLevel = true;
     counters.addTenthLevel();
     return this;
   }

@@ -30,18 +30,12 @@ final class IdGenerator {
   private final SplittableRandom random;
   private @Nullable IdsReserved block;
   private long claimed;
-  private boolean tenthLevel;
 
   /** The start of the last period that the cluster has chosen. It stands for the client's clock. */
   private long clockMillis;
 
   IdGenerator(SplittableRandom random) {
     this.random = random;
-  }
-
-  /** Adds claims whose period comes from the client's clock, and bounds of sequences. */
-  void addTenthLevel() {
-    tenthLevel = true;
   }
 
   /** Remembers a block, a claim or a time, for later commands. */
@@ -62,16 +56,18 @@ final class IdGenerator {
     clockMillis = Math.max(clockMillis, due);
   }
 
+  /** Returns a claim whose period comes from the client's clock, or the bounds of a sequence. */
+  Command ofTenthLevel(boolean invalid) {
+    return random.nextInt(4) == 0 ? set(invalid) : claimOfInterval();
+  }
+
   Command next(boolean invalid) {
-    if (tenthLevel && random.nextInt(3) == 0) {
-      return claimOfInterval();
-    }
     return switch (random.nextInt(13)) {
       case 7, 8 -> arrive(invalid);
       case 9, 10, 11 -> once(invalid);
       case 5, 6, 12 -> worker(invalid);
       case 0 -> new AdvanceFence(fence(invalid), token());
-      case 1, 2 -> tenthLevel && random.nextInt(3) == 0 ? set(invalid) : reserve(invalid);
+      case 1, 2 -> reserve(invalid);
       default -> take(invalid);
     };
   }
@@ -88,6 +84,9 @@ final class IdGenerator {
   /** The values lie near the last block, so that requests reach the maximum. */
   private SetSequence set(boolean invalid) {
     long near = block == null ? 1 : Math.min(block.end(), Sequence.NO_MAX - 100);
+    if (random.nextInt(3) == 0) {
+      return new SetSequence(name(invalid), near + 1, near);
+    }
     long next = random.nextBoolean() ? 0 : Math.max(1, near + random.nextInt(-20, 40));
     long max =
         switch (random.nextInt(3)) {

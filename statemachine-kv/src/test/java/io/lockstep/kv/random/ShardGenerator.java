@@ -86,7 +86,8 @@ final class ShardGenerator {
         group.isResizing() && oneIn(2)
             ? any(List.of(group.count(), group.previousCount()))
             : count();
-    return new Command.ResizeGroup(name, count, !tenthLevel || oneIn(2));
+    int ifCount = tenthLevel && oneIn(4) ? any(List.of(group.count(), count)) : 0;
+    return new Command.ResizeGroup(name, count, !tenthLevel || oneIn(2), ifCount);
   }
 
   private long delay() {
