@@ -26,6 +26,7 @@ import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.apache.hc.core5.http.message.MessageSupport;
+import org.apache.hc.core5.io.CloseMode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +60,12 @@ final class Connection {
   private final SocketChannel channel;
   private final Sockets sockets;
   private final Socket socket;
-  private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(HTTP);
+  private final DefaultBHttpClientConnection http =
+      new DefaultBHttpClientConnection(HTTP) {
+        /** HttpCore calls this when a write fails, but the node's refusal may still be unread. */
+        @Override
+        public void close(CloseMode mode) {}
+      };
   private final AtomicReference<Deadline> deadline = new AtomicReference<>(NO_DEADLINE);
 
   Connection(Route route, @Nullable SSLContext tls, SocketChannel channel, Sockets sockets)
