@@ -212,7 +212,8 @@ class ThreeMachinesIT {
   /** Replaces programs that cannot run in a namespace: systemctl, ssh and poweroff. */
   private static void replacePrograms(Path programs, Path directory) {
     // The load of a whole `prepare` would add minutes to the five installations.
-    Machine.program(programs, "sudo", "[ \"$2\" != prepare ] || exec \"$@\" --quick\nexec \"$@\"\n");
+    Machine.program(
+        programs, "sudo", "[ \"$2\" != prepare ] || exec \"$@\" --quick\nexec \"$@\"\n");
     Machine.program(
         programs,
         "scp",
