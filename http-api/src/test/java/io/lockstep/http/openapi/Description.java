@@ -95,6 +95,9 @@ public final class Description {
   @Nullable Operation operationFor(String method, String target) {
     int question = target.indexOf('?');
     String path = question < 0 ? target : target.substring(0, question);
+    if (readsAGrantingVerb(method, path, target)) {
+      return null;
+    }
     Operation best = null;
     for (Operation operation : operations) {
       if (operation.serves(method, path)
@@ -103,6 +106,14 @@ public final class Description {
       }
     }
     return best;
+  }
+
+  /** Such a request has the path of a POST, and not that of a name with a colon. It gets 405. */
+  private boolean readsAGrantingVerb(String method, String path, String target) {
+    return (method.equals("GET") || method.equals("HEAD"))
+        && path.matches(".*:(acquire|campaign|claim|join)")
+        && !target.matches(".*[?&]ticket=.*")
+        && operationFor("POST", path) != null;
   }
 
   /** Returns the target of a reference, or the node itself if it is not a reference. */
