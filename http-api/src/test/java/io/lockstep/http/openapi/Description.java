@@ -113,7 +113,7 @@ public final class Description {
     return (method.equals("GET") || method.equals("HEAD"))
         && path.matches(".*:(acquire|campaign|claim|join)")
         && !target.matches(".*[?&]ticket=.*")
-        && operationFor("POST", path) != null;
+        && operations.stream().anyMatch(o -> o.path().contains(":") && o.serves("POST", path));
   }
 
   /** Returns the target of a reference, or the node itself if it is not a reference. */
