@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.JSONObjectUtils;
@@ -131,7 +132,12 @@ record IssuerKeys(JWKSet usable, List<String> skipped) {
         entry.forEach((name, value) -> fields.put(name.toString(), value));
       }
       try {
-        usable.add(JWK.parse(fields));
+        JWK key = JWK.parse(fields);
+        if (key instanceof ECKey ec && !JwtSignatures.EC_CURVES.contains(ec.getCurve())) {
+          skipped.add("key " + (i + 1) + ": unsupported curve " + ec.getCurve());
+        } else {
+          usable.add(key);
+        }
       } catch (ParseException | RuntimeException e) {
         // The library throws unchecked exceptions for some malformed keys.
         skipped.add("key " + (i + 1) + ": " + oneLine(ErrorMessage.of(e)));

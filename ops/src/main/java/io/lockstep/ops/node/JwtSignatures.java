@@ -23,6 +23,7 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Verifies the signatures of JSON Web Tokens. */
 final class JwtSignatures {
@@ -43,6 +44,9 @@ final class JwtSignatures {
           JWSAlgorithm.EdDSA,
           JWSAlgorithm.Ed25519,
           JWSAlgorithm.Ed448);
+
+  /** The curves of ES256, ES384 and ES512. Nimbus parses keys on further ones. */
+  static final Set<Curve> EC_CURVES = Set.of(Curve.P_256, Curve.P_384, Curve.P_521);
 
   /** The bytes that precede a raw public key in its X.509 encoding (RFC 8410). */
   private static final Map<Curve, String> X509_PREFIXES =
