@@ -52,7 +52,7 @@ public final class ClusterCheck {
   /** Reads the parameters {@code cluster} and {@code epoch}, and throws if one does not match. */
   public static void require(Exchange exchange) {
     compareCluster(exchange);
-    long epoch = exchange.query().number("epoch", 0, Integer.MAX_VALUE, ANY_EPOCH);
+    long epoch = exchange.query().number("epoch", 0, Long.MAX_VALUE, ANY_EPOCH);
     if (epoch != ANY_EPOCH) {
       requireEpoch(epoch, exchange.serverContext().nodeInfo().epoch());
     }
@@ -61,25 +61,32 @@ public final class ClusterCheck {
   private static void compareCluster(Exchange exchange) {
     String own = exchange.serverContext().nodeInfo().cluster();
     String cluster = exchange.query().text(CLUSTER);
-    if (cluster != null && !cluster.strip().equalsIgnoreCase(own)) {
-      throw CLUSTER_ID.matcher(cluster.strip()).matches()
-          ? mismatch("this node belongs to cluster " + own + ", not " + cluster.strip())
-          : Query.bad(CLUSTER, "must be the 32 hexadecimal digits of Lockstep-Cluster");
+    if (cluster == null || cluster.strip().equalsIgnoreCase(own)) {
+      return;
     }
+    if (!CLUSTER_ID.matcher(cluster.strip()).matches()) {
+      throw Query.bad(CLUSTER, "must be the 32 hexadecimal digits of Lockstep-Cluster");
+    }
+    throw own == null
+        ? notKnownYet(CLUSTER)
+        : mismatch("this node belongs to cluster " + own + ", not " + cluster.strip());
   }
 
   private static void requireEpoch(long demanded, long actual) {
     if (actual == NodeInfo.UNKNOWN_EPOCH) {
-      throw new ProblemException(
-          Problem.of(
-                  ProblemCode.NO_LEADER,
-                  "this node has no state yet, so it cannot compare the epoch: retry later, or use"
-                      + " another node")
-              .retryAfter(Problems.jittered()));
+      throw notKnownYet("epoch");
     }
     if (demanded != actual) {
       throw mismatch("the cluster is in epoch " + actual + ", not " + demanded);
     }
+  }
+
+  private static ProblemException notKnownYet(String parameter) {
+    String detail =
+        "this node has no state yet, so it cannot compare the %s: retry later, or use another node";
+    return new ProblemException(
+        Problem.of(ProblemCode.NO_LEADER, detail.formatted(parameter))
+            .retryAfter(Problems.jittered()));
   }
 
   private static ProblemException mismatch(String difference) {

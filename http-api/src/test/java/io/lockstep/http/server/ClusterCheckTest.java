@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.lockstep.http.StartingService;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestNetwork;
+import io.lockstep.http.fixture.TestProtocols;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.peer.Ports;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +35,9 @@ class ClusterCheckTest {
 
   @Test
   void watchesAndLongPollsRefuseAnotherClusterOrEpoch() throws IOException {
-    for (String query : List.of("cluster=" + OTHER, "epoch=2", "cluster=c-test&epoch=2")) {
+    String afterARestore = "epoch=1799184000000001";
+    for (String query :
+        List.of("cluster=" + OTHER, "epoch=2", "cluster=c-test&epoch=2", afterARestore)) {
       for (Response response : resume(query)) {
         assertEquals(410, response.status(), query);
         assertEquals("cluster-mismatch", response.json().path("code").asText());
@@ -82,6 +88,25 @@ class ClusterCheckTest {
       assertEquals(503, response.status());
       assertEquals("c-test", response.header("Lockstep-Cluster"));
       assertNull(response.header("Lockstep-Epoch"));
+    }
+  }
+
+  @Test
+  void startingNodeDoesNotCallTheClusterAnotherOne() throws Exception {
+    Vertx vertx = Vertx.vertx();
+    try {
+      int port = Ports.free();
+      HttpOptions options = HttpOptions.listen("127.0.0.1", port);
+      NodeId id = new NodeId("n1");
+      StartingService.listen(
+              vertx, options, HttpTestNode.newGate(), TestProtocols.AVAILABLE, id, () -> "replays")
+          .await();
+
+      Response response = new RawHttpClient(port).get("/v1/watch/a?from=5&cluster=" + OTHER);
+
+      assertEquals(503, response.status());
+    } finally {
+      vertx.close().await();
     }
   }
 

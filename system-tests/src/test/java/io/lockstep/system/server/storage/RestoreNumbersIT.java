@@ -56,6 +56,9 @@ class RestoreNumbersIT {
       Http.Answer gone =
           Http.get(node.uri("/v1/watch/kept?from=" + (old.revision() + 1)), PATIENCE);
       assertEquals(410, gone.status(), gone::toString);
+      Http.Answer kept = Kv.at(node).get("kept");
+      String resume = "kept?since=" + kept.header("Lockstep-Revision") + "&wait=1ms&epoch=";
+      assertEquals(204, Kv.at(node).get(resume + kept.header("Lockstep-Epoch")).status());
       given = IssuedNumbers.drawAll(node);
       old.assertBelow(given);
       TestNodeProcess joiner = cluster.joiner("n2").start();
