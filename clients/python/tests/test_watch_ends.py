@@ -103,6 +103,14 @@ class AioWatchTest(AioTestCase):
         await asyncio.wait_for(has_ended.wait(), BOUND)
         self.assertEqual(["old", "new", "end"], seen)
 
+    async def test_plain_listener_has_each_event_when_the_revision_is_reached(self) -> None:
+        seen = []
+        async with self.connect_aio(node_url()).cache(self.name) as cache:
+            cache.add_listener(seen.append)
+            revisions = [self.ls.kv.put(self.name, str(n)) for n in range(50)]
+            self.assertTrue(await cache.await_revision(revisions[-1], BOUND))
+            self.assertEqual(revisions[-2], seen[49].revision)
+
     async def test_slow_callback_for_a_renewal_does_not_delay_the_warning(self) -> None:
         is_renewed, is_lost = asyncio.Event(), asyncio.Event()
 

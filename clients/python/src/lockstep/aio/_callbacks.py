@@ -16,7 +16,10 @@ _tasks: set[asyncio.Future[Any]] = set()
 
 
 class CallbackQueue:
-    """The callbacks of one source. On each loop, a call begins when the one before has ended."""
+    """The callbacks of one source. On each loop, a call begins when the one before has ended.
+
+    Only a coroutine that still runs makes calls wait, so plain functions keep up with the source.
+    """
 
     def __init__(self) -> None:
         self._calls: dict[asyncio.AbstractEventLoop, deque[Call]] = {}
@@ -29,15 +32,16 @@ class CallbackQueue:
         loop = asyncio.get_running_loop()
         if loop in self._calls:
             self._calls[loop].append(call)
-        else:
-            self._calls[loop] = deque([call])
-            _start(self._run_all(loop))
+        elif inspect.isawaitable(result := call()):
+            self._calls[loop] = deque()
+            _start(self._run_all(loop, _start(result)))
 
-    async def _run_all(self, loop: asyncio.AbstractEventLoop) -> None:
+    async def _run_all(self, loop: asyncio.AbstractEventLoop, first: asyncio.Future[Any]) -> None:
         calls = self._calls[loop]
         try:
+            # A task of its own keeps a call's failure or cancellation from ending this one.
+            await asyncio.wait([first])
             while calls:
-                # A task of its own keeps a call's failure or cancellation from ending this one.
                 await asyncio.wait([_start(_run(calls.popleft()))])
         finally:
             del self._calls[loop]
