@@ -73,4 +73,14 @@ class KeyCommandsTest {
     assertTrue(said.contains("if[0] {\"key\":\"a\",\"version\":1}: "), said);
     assertTrue(said.contains("then[0] {\"add\":\"n\",\"delta\":1}: "), said);
   }
+
+  @Test
+  void refusalHidesTheValue() {
+    String transaction = "{'if':[{'key':'a','value':'secret'}],'then':" + STEPS + "}";
+    String falseCondition = problem(409, "conditions-false").replace("}", ",'condition':0}");
+
+    String said = txn(1, "", transaction, falseCondition);
+
+    assertTrue(said.contains("if[0] {\"key\":\"a\",\"value\":\"...\"}: "), said);
+  }
 }

@@ -67,12 +67,23 @@ public final class TxnCommand extends ClusterCommand {
       if (position < 0) {
         throw e;
       }
-      Bytes item = Bytes.of(transaction.list(list).get(position).toString());
+      Bytes item = Bytes.of(withoutValue(transaction.list(list).get(position)).toString());
       CommandException failure = Failures.of(e);
       throw new CommandException(
           failure.status(),
           "%s[%s] %s: %s".formatted(list, position, Fields.preview(item), failure.getMessage()));
     }
+  }
+
+  /** A value may be a secret, and errors go into logs. */
+  private static Json withoutValue(Json item) {
+    Json shown = Json.object();
+    item.fields().forEach((name, field) -> shown.put(name, isValue(name) ? "..." : field));
+    return shown;
+  }
+
+  private static boolean isValue(String field) {
+    return field.startsWith("value");
   }
 
   /** Of a long response, the cluster stores only the outcome and the revision for a retry. */
