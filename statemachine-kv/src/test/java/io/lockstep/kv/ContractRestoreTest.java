@@ -229,6 +229,22 @@ class ContractRestoreTest {
     assertEquals(NOW + DAY + 10_000, firstStampMillis(restored.restoredAt(NOW + DAY, 0), "order"));
   }
 
+  @Test
+  void stampsPassThoseOfARestoreByBlocksIfItsRevisionIsGiven() {
+    TestMachine cluster = TestMachine.newest();
+    cluster.leaderWallMillis = NOW;
+    long stamp = NOW << Sequence.STAMP_COUNT_BITS;
+    cluster.apply(new ReserveIds(b("order"), 1, 1, stamp));
+    long firstRevisionByBlocks = 2L << 40;
+    long firstStampByBlocks = ((stamp >> 48) + 2) << 48;
+
+    TestMachine restored = cluster.restoredAt(NOW + 1_000, firstRevisionByBlocks + 5);
+
+    long millis = firstStampMillis(restored, "order");
+    assertTrue(millis > (firstStampByBlocks >> Sequence.STAMP_COUNT_BITS) + 60_000, "" + millis);
+    assertEquals(NOW + 11_000, firstStampMillis(restored, "unknown"));
+  }
+
   private static long firstStampMillis(TestMachine cluster, String name) {
     IdsTaken ids = cluster.apply(IdsTaken.class, new TakeIds(b(name), 1, true));
     return ids.stampFirst() >> Sequence.STAMP_COUNT_BITS;

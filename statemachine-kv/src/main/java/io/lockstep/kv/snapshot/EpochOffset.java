@@ -32,6 +32,8 @@ public final class EpochOffset {
   /** An epoch has its own blocks of this many log indices. */
   private static final long BLOCK = 1L << 40;
 
+  private static final long STAMP_BLOCK = 1L << 48;
+
   /**
    * Releases up to 0.9 began an epoch up to two blocks of revisions after the state. The third
    * block is for the revisions that such a cluster has used.
@@ -117,7 +119,19 @@ public final class EpochOffset {
   long stamp(long next) {
     long byClock = (wallMillis + STAMP_LEAD_MILLIS) << Sequence.STAMP_COUNT_BITS;
     long byAge = next + (ageMillis() << Sequence.STAMP_COUNT_BITS);
-    return Math.min(Sequence.END, Math.max(byClock, byAge));
+    return Math.min(Sequence.END, Math.max(aboveStampsOfBlocks(next), Math.max(byClock, byAge)));
+  }
+
+  /**
+   * A release up to 0.9 moved stamps by as many blocks as revisions, weeks ahead of the clock.
+   * Returns a stamp above these if {@link #above} is from such a restore, and otherwise 0.
+   */
+  private long aboveStampsOfBlocks(long next) {
+    long blocks = above / BLOCK - before.revision() / BLOCK;
+    return blocks < 2 || above >= EARLIEST_MILLIS * REVISIONS_PER_MILLI
+        ? 0
+        : Math.min(next / STAMP_BLOCK + blocks, Sequence.END / STAMP_BLOCK - 1) * STAMP_BLOCK
+            + BLOCK;
   }
 
   /** Moves the time of a worker id into the epoch. */
