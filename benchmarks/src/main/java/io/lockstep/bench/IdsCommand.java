@@ -98,8 +98,13 @@ final class IdsCommand implements Callable<Integer> {
             0,
             SHORT_WARMUP_SECONDS,
             seconds);
-    String row = "Lockstep: requests for %,d ids per second, %d clients";
-    report(String.format(Locale.ROOT, row, IDS_IN_BATCH, CLIENTS), running.measure(plan));
+    String row =
+        String.format(
+            Locale.ROOT,
+            "Lockstep: requests for %,d ids per second, %d clients",
+            IDS_IN_BATCH,
+            CLIENTS);
+    report(row, running.measure(plan));
   }
 
   private void measureGenerators(Cluster cluster) {

@@ -147,7 +147,7 @@ class ContractRestoreTest {
   void restoreOfAnOldBackupStartsAboveAChainOfRestores() {
     TestMachine last = oldCluster;
     for (int second = 0; second < 5; second++) {
-      last = last.restoredAt(NOW + second * 1_000, 0);
+      last = last.restoredAt(NOW + second * 1_000L, 0);
       take(last, "order");
     }
     long id = take(last, "order");

@@ -1,5 +1,6 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Collections;
@@ -75,7 +76,7 @@ public sealed interface Command {
       List<LockGuard> guards,
       boolean returnCurrent,
       Bounds bounds,
-      LeaseBinding.@Nullable OwnTtl ttl)
+      @Nullable OwnTtl ttl)
       implements Command, Guarded, Conditional {
     public Add {
       guards = List.copyOf(guards);

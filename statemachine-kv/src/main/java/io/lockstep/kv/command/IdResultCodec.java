@@ -8,6 +8,7 @@ import io.lockstep.kv.command.Failure.NameNotFound;
 import io.lockstep.kv.command.Failure.PeriodDone;
 import io.lockstep.kv.command.Failure.PeriodRunning;
 import io.lockstep.kv.command.Failure.PoolExhausted;
+import io.lockstep.kv.command.Failure.SequenceBound.Kind;
 import io.lockstep.kv.command.Failure.SizeDiffers;
 import io.lockstep.kv.command.Failure.StaleFence;
 import io.lockstep.kv.command.Result.FenceAdvanced;
@@ -20,12 +21,17 @@ import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
+import java.util.List;
 
 /**
  * The encoding of results for sequences, fences, worker ids, latches, and once-per-period work. In
  * {@link ResultCodec}, the tags of successes start at 160 and the tags of failures at 176.
  */
 final class IdResultCodec {
+  /** The position is the code. */
+  private static final List<Kind> BOUNDS =
+      List.of(Kind.NEXT_ABOVE_MAX, Kind.NEXT_BELOW_BACKUP, Kind.MAX_BELOW_RESERVED);
+
   private IdResultCodec() {}
 
   static void write(ByteWriter out, Result.OfPrimitives result) {
@@ -67,7 +73,7 @@ final class IdResultCodec {
       case IdsExhausted() -> out.u8(176);
       case Failure.SequenceWaiting(long next, long max) -> out.u8(190).varint(next).varint(max);
       case Failure.SequenceBound beyond ->
-          out.u8(191).u8(beyond.kind().ordinal()).varint(beyond.bound());
+          out.u8(191).u8(BOUNDS.indexOf(beyond.kind())).varint(beyond.bound());
       case StaleFence(long given, long current) -> out.u8(177).varint(given).varint(current);
       case SizeDiffers(long given, long stored) -> out.u8(178).varint(given).varint(stored);
       case PoolExhausted(long limit, long retry) -> out.u8(179).varint(limit).varint(retry);
@@ -127,9 +133,8 @@ final class IdResultCodec {
   }
 
   private static Failure.SequenceBound readBound(ByteReader in) {
-    Failure.SequenceBound.Kind[] kinds = Failure.SequenceBound.Kind.values();
     return new Failure.SequenceBound(
-        kinds[(int) FieldCodec.number(in, kinds.length - 1)], in.varint());
+        BOUNDS.get((int) FieldCodec.number(in, BOUNDS.size() - 1)), in.varint());
   }
 
   static Result.OfPrimitives readSuccess(int tag, ByteReader in) {

@@ -47,26 +47,6 @@ class NginxIT {
   private static final Path PAGE = Job.HOME.resolve("docs/how-to/register-services.md");
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private static final String CONFIGURATION =
-      """
-      daemon off;
-      pid nginx.pid;
-      events {}
-      http {
-        access_log off;
-        client_body_temp_path temp; proxy_temp_path temp; fastcgi_temp_path temp;
-        uwsgi_temp_path temp; scgi_temp_path temp;
-        %s
-        server {
-          listen 127.0.0.1:%d;
-          keepalive_timeout 0;
-          include site.conf;
-          location / { proxy_pass http://api; }
-          location /settings { return 200 "$a $b"; }
-        }
-      }
-      """;
-
   /** Comes first on the PATH of the syncs, and records the files of each start and reload. */
   private static final String NGINX =
       """
@@ -192,8 +172,30 @@ class NginxIT {
     assertTrue(reloads <= Math.max(3, time.toSeconds()), reloads + " reloads in " + time);
   }
 
+  private String configuration() throws Exception {
+    return """
+    daemon off;
+    pid nginx.pid;
+    events {}
+    http {
+      access_log off;
+      client_body_temp_path temp; proxy_temp_path temp; fastcgi_temp_path temp;
+      uwsgi_temp_path temp; scgi_temp_path temp;
+      %s
+      server {
+        listen 127.0.0.1:%d;
+        keepalive_timeout 0;
+        include site.conf;
+        location / { proxy_pass http://api; }
+        location /settings { return 200 "$a $b"; }
+      }
+    }
+    """
+        .formatted(block("up"), port);
+  }
+
   private List<Job> startSyncs() throws Exception {
-    Files.writeString(folder.resolve("nginx.conf"), CONFIGURATION.formatted(block("up"), port));
+    Files.writeString(folder.resolve("nginx.conf"), configuration());
     writeScript(directory("bin").resolve("nginx"), NGINX);
     writeScript(folder.resolve("update-api"), block("#!"));
     // Until nginx runs, the reloads fail.
