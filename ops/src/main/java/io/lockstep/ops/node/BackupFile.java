@@ -84,7 +84,10 @@ final class BackupFile implements ReadableFile {
   @Override
   public void read(ByteBuffer target) throws IOException {
     try {
-      target.put(in.readNBytes(target.remaining()));
+      int count =
+          in.readNBytes(
+              target.array(), target.arrayOffset() + target.position(), target.remaining());
+      target.position(target.position() + count);
     } catch (IOException failed) {
       throw explained(failed);
     }

@@ -183,7 +183,7 @@ public record NewCluster(
       try (SnapshotFiles snapshots =
           SnapshotFiles.open(
               new LocalSnapshotDirectory(directory.snapshots(), Disk.LOCAL), damaged -> {})) {
-        snapshots.save(meta, new KvSnapshot(state));
+        snapshots.saveOffline(meta, new KvSnapshot(state));
       }
       Identity own = directory.identity();
       ClusterId formed = ClusterId.formedBy(List.of(own.storage()));

@@ -95,6 +95,7 @@ public final class LocalSnapshotDirectory implements SnapshotDirectory {
 
   private final class NewFile implements WritableFile {
     private final FileChannel channel;
+    private long forceNanos;
 
     NewFile(FileChannel channel) {
       this.channel = channel;
@@ -113,29 +114,34 @@ public final class LocalSnapshotDirectory implements SnapshotDirectory {
 
     @Override
     public void force() throws IOException {
-      forceAndPause(() -> channel.force(true));
+      timed(() -> channel.force(true));
     }
 
     @Override
     public void forceRange(long from, long toExclusive) throws IOException {
-      forceAndPause(() -> disk.forceRange(channel, from, toExclusive));
+      timed(() -> disk.forceRange(channel, from, toExclusive));
+    }
+
+    /** Pauses for as long as the last force took, but at most 100 ms. */
+    @Override
+    public void pause() {
+      LockSupport.parkNanos(Math.min(forceNanos, PAUSE_NANOS_MAX));
     }
 
     /**
-     * Pauses for as long as the force took, but at most 100 ms. The pause leaves the disk free for
-     * forces of the log, which clients wait for.
+     * Runs a force, and measures it.
      *
      * @throws NoSpaceException if the disk is full: some file systems allocate blocks only when a
      *     file is forced
      */
-    private void forceAndPause(Force force) throws IOException {
+    private void timed(Force force) throws IOException {
       long begin = System.nanoTime();
       try {
         force.run();
       } catch (IOException e) {
         throw disk.classified(root, e);
       }
-      LockSupport.parkNanos(Math.min(System.nanoTime() - begin, PAUSE_NANOS_MAX));
+      forceNanos = System.nanoTime() - begin;
     }
 
     @Override

@@ -51,6 +51,9 @@ public interface SnapshotDirectory {
      */
     void forceRange(long from, long toExclusive) throws IOException;
 
+    /** Leaves the disk free for a moment, for the forces of the log that clients wait for. */
+    void pause();
+
     @Override
     void close() throws IOException;
   }

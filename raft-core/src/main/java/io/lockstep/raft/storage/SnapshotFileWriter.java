@@ -55,6 +55,11 @@ final class SnapshotFileWriter implements ChunkSink, AutoCloseable {
     forced += STEP_BYTES;
   }
 
+  /** Lets the log use the disk after a step. */
+  void pause() {
+    file.pause();
+  }
+
   /** Completes the file. Its contents survive a power cut when this returns. */
   void finish() throws IOException {
     encoder.finish();

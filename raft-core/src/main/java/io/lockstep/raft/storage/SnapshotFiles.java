@@ -170,12 +170,27 @@ public final class SnapshotFiles implements SnapshotStore {
 
   @Override
   public void save(SnapshotMeta meta, StateSnapshot state) throws IOException {
+    save(meta, state, Forcing.IN_STEPS);
+  }
+
+  /** As {@link #save}, but with one force. It is for a directory whose node does not run. */
+  public void saveOffline(SnapshotMeta meta, StateSnapshot state) throws IOException {
+    save(meta, state, Forcing.AT_ONCE);
+  }
+
+  private enum Forcing {
+    IN_STEPS,
+    AT_ONCE
+  }
+
+  private void save(SnapshotMeta meta, StateSnapshot state, Forcing forcing) throws IOException {
     try {
       try (SnapshotFileWriter writer = new SnapshotFileWriter(directory, SAVING, meta)) {
         state.writeTo(writer);
-        while (writer.hasUnforcedStep()) {
+        while (forcing == Forcing.IN_STEPS && writer.hasUnforcedStep()) {
           abandonIfReplaced(meta);
           writer.forceStep();
+          writer.pause();
         }
         writer.finish();
       }
@@ -288,6 +303,7 @@ public final class SnapshotFiles implements SnapshotStore {
     return stem(last) + ".received" + UNFINISHED;
   }
 
+  /** Needs no pauses: a member that waits for a snapshot takes no part in commits. */
   private final class Receiving implements SnapshotSink {
     private final SnapshotMeta meta;
     private final SnapshotFileWriter writer;

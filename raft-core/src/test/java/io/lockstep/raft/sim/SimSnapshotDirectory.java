@@ -127,6 +127,9 @@ final class SimSnapshotDirectory implements SnapshotDirectory {
     }
 
     @Override
+    public void pause() {}
+
+    @Override
     public void close() {}
   }
 }

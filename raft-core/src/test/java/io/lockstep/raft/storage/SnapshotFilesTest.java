@@ -22,7 +22,6 @@ import io.lockstep.raft.spi.StateSnapshot;
 import io.lockstep.raft.spi.UnreadableSnapshotException;
 import io.lockstep.raft.spi.UnreadableSnapshotException.Reason;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -417,15 +416,23 @@ class SnapshotFilesTest {
 
   /** Clients wait for the forces of the log on the same disk. */
   @Test
-  void aPauseFollowsEachForce() throws IOException {
+  void aPauseFollowsEachStepOfASave() throws IOException {
+    SnapshotFiles files = open();
     disk.forceMillis = 30;
-    LocalSnapshotDirectory files = new LocalSnapshotDirectory(directory, disk);
-    try (SnapshotDirectory.WritableFile file = files.create("slow")) {
-      file.write(ByteBuffer.wrap(new byte[100]));
-      long begin = System.nanoTime();
-      file.force();
-      long millis = (System.nanoTime() - begin) / 1_000_000;
-      assertTrue(millis >= 55, "a force of 30 ms and its pause took " + millis);
-    }
+    List<Long> starts = new ArrayList<>();
+    disk.onForce = () -> starts.add(System.nanoTime());
+    files.save(meta(10), state(mebibytes(3)));
+    long millis = (starts.get(2) - starts.getFirst()) / 1_000_000;
+    assertTrue(millis >= 110, "two forces of 30 ms and their pauses took " + millis);
+  }
+
+  @Test
+  void offlineSaveForcesTheFileAndItsNameOnce() throws IOException {
+    SnapshotFiles files = open();
+    List<List<String>> namesAtForces = new ArrayList<>();
+    disk.onForce = () -> namesAtForces.add(List.of(directory.toFile().list()));
+    files.saveOffline(meta(10), state(mebibytes(3)));
+    assertEquals(List.of(List.of("saving.new"), List.of(name(10))), namesAtForces);
+    assertEquals(mebibytes(3), read(open()));
   }
 }

@@ -115,9 +115,10 @@ final class BackupCheck {
   }
 
   private ByteBuffer read(int length) throws IOException {
-    byte[] bytes = in.readNBytes(length);
-    position.addAndGet(bytes.length);
-    if (bytes.length < length) {
+    byte[] bytes = new byte[length];
+    int count = in.readNBytes(bytes, 0, length);
+    position.addAndGet(count);
+    if (count < length) {
       throw CommandException.refused(
           name
               + " is incomplete, it ends after "
