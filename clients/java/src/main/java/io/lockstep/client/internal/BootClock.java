@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 final class BootClock implements Clock {
   private static final File UPTIME = new File("/proc/uptime");
   private static final long JUMP_MIN = 30_000_000;
-  private static final long READING_AGE_MAX = 10_000_000;
+  private static final long WALL_JUMP_MIN = 10_000_000;
 
   static final Clock SYSTEM =
       new BootClock(
@@ -27,8 +27,8 @@ final class BootClock implements Clock {
           BootClock::wallClock,
           UPTIME.canRead() ? BootClock::uptime : () -> OptionalLong.of(wallClock()));
 
-  /** The lead of the coarse clock and the sum of its forward jumps, at a time of the wall clock. */
-  private record Offset(long lead, long suspended, long readAt) {}
+  /** The lead of the coarse clock, the sum of its forward jumps, and the lead of the wall clock. */
+  private record Offset(long lead, long suspended, long wallLead) {}
 
   private final Clock monotonic;
   private final LongSupplier wall;
@@ -39,8 +39,10 @@ final class BootClock implements Clock {
     this.monotonic = monotonic;
     this.wall = wall;
     this.coarse = coarse;
-    long lead = coarse.get().orElse(0) - monotonic.nanos();
-    this.offset = new AtomicReference<>(new Offset(lead, 0, wall.getAsLong()));
+    long wallTime = wall.getAsLong();
+    long coarseTime = coarse.get().orElse(0);
+    long now = monotonic.nanos();
+    this.offset = new AtomicReference<>(new Offset(coarseTime - now, 0, wallTime - now));
   }
 
   @Override
@@ -49,8 +51,8 @@ final class BootClock implements Clock {
       Offset known = offset.get();
       long before = monotonic.nanos();
       long wallTime = wall.getAsLong();
-      // Reading a file is slow. A suspension also moves the wall clock, which is fast to read.
-      if (Math.abs(wallTime - known.readAt) < READING_AGE_MAX) {
+      // Reading a file is slow. A suspension also makes the wall clock jump, which is fast to read.
+      if (Math.abs(wallTime - before - known.wallLead) < WALL_JUMP_MIN) {
         return before + known.suspended;
       }
       // Two readings enclose the coarse one, so a pause of this thread does not look like a jump.
@@ -61,11 +63,13 @@ final class BootClock implements Clock {
       }
       long leadMin = reading.getAsLong() - after;
       long leadMax = reading.getAsLong() - before;
-      Offset next = new Offset(known.lead, known.suspended, wallTime);
+      // A pause of this thread must not overstate this lead, which could hide a later suspension.
+      long wallLead = wallTime - after;
+      Offset next = new Offset(known.lead, known.suspended, wallLead);
       if (leadMin - known.lead > JUMP_MIN) {
-        next = new Offset(leadMin, known.suspended + leadMin - known.lead, wallTime);
+        next = new Offset(leadMin, known.suspended + leadMin - known.lead, wallLead);
       } else if (known.lead - leadMax > JUMP_MIN) {
-        next = new Offset(leadMax, known.suspended, wallTime);
+        next = new Offset(leadMax, known.suspended, wallLead);
       }
       if (offset.compareAndSet(known, next)) {
         return after + next.suspended;

@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -10,9 +11,11 @@ class BootClockTest {
 
   private long monotonic = 5 * SECOND;
   private long coarse = 900 * SECOND;
+  private long wallLead;
   private long pauseWhileReading;
   private int readings;
-  private final Clock clock = new BootClock(() -> monotonic, () -> coarse, this::readCoarse);
+  private final Clock clock =
+      new BootClock(() -> monotonic, () -> coarse + wallLead, this::readCoarse);
 
   private OptionalLong readCoarse() {
     readings++;
@@ -34,20 +37,33 @@ class BootClockTest {
   @Test
   void pauseOfTheReadingThreadCountsOnce() {
     pauseWhileReading = SECOND;
-    monotonic += SECOND;
-    coarse += SECOND;
-    assertEquals(7 * SECOND, clock.nanos());
+    wallLead += 5 * SECOND;
+    assertEquals(6 * SECOND, clock.nanos());
 
     pauseWhileReading = 0;
-    assertEquals(7 * SECOND, clock.nanos());
+    assertEquals(6 * SECOND, clock.nanos());
   }
 
   @Test
-  void callsInQuickSuccessionDoNotReadTheCoarseClockAgain() {
-    monotonic += 1000;
-    coarse += 1000;
-
-    assertEquals(5 * SECOND + 1000, clock.nanos());
+  void coarseClockIsReadOnlyAfterAJumpOfTheWallClock() {
+    monotonic += 60 * SECOND;
+    coarse += 60 * SECOND;
+    assertEquals(65 * SECOND, clock.nanos());
     assertEquals(1, readings);
+
+    coarse += SECOND;
+    assertEquals(66 * SECOND, clock.nanos());
+    assertEquals(66 * SECOND, clock.nanos());
+    assertEquals(2, readings);
+  }
+
+  @Test
+  void shortSuspensionsAddUp() {
+    for (int i = 0; i < 10; i++) {
+      coarse += SECOND / 250;
+      clock.nanos();
+    }
+
+    assertTrue(clock.nanos() > 5 * SECOND + SECOND / 40);
   }
 }
