@@ -2,9 +2,6 @@ package io.lockstep.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -78,14 +75,12 @@ public final class Bytes implements Comparable<Bytes> {
 
   /** Encodes a text. Unlike {@link String#getBytes}, it refuses an unpaired surrogate. */
   static byte[] utf8(String text) {
-    try {
-      ByteBuffer bytes = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-      byte[] encoded = new byte[bytes.remaining()];
-      bytes.get(encoded);
-      return encoded;
-    } catch (CharacterCodingException e) {
+    byte[] encoded = text.getBytes(UTF_8);
+    // An unpaired surrogate has become a question mark. These bulk operations beat a loop.
+    if (!text.equals(new String(encoded, UTF_8))) {
       throw new IllegalArgumentException(
-          "The text has an unpaired surrogate, which UTF-8 cannot encode. Pass bytes instead.", e);
+          "The text has an unpaired surrogate, which UTF-8 cannot encode. Pass bytes instead.");
     }
+    return encoded;
   }
 }

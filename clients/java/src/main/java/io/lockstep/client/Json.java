@@ -101,7 +101,10 @@ public final class Json {
 
   /** Returns a text field that must be present. */
   public String text(String name) {
-    return get(name).as(String.class, "a text in the field " + name);
+    if (get(name).value instanceof String text) {
+      return text;
+    }
+    throw lack("a text in the field " + name);
   }
 
   /** Returns a text field, or the fallback if it is absent. */
@@ -111,7 +114,10 @@ public final class Json {
 
   /** Returns an integer field that must be present. */
   public long number(String name) {
-    return get(name).as(Number.class, "a number in the field " + name).longValue();
+    if (get(name).value instanceof Number number) {
+      return number.longValue();
+    }
+    throw lack("a number in the field " + name);
   }
 
   /** Returns an integer field, or the fallback if it is absent. */
@@ -198,11 +204,15 @@ public final class Json {
 
   private <T> T as(Class<T> type, String expected) {
     if (value == null || !type.isInstance(value)) {
-      throw new LockstepException(
-          "bad-response",
-          Outcome.UNKNOWN,
-          "The response lacks " + expected + ". Check that the endpoint is a Lockstep node.");
+      throw lack(expected);
     }
     return type.cast(value);
+  }
+
+  private static LockstepException lack(String expected) {
+    return new LockstepException(
+        "bad-response",
+        Outcome.UNKNOWN,
+        "The response lacks " + expected + ". Check that the endpoint is a Lockstep node.");
   }
 }

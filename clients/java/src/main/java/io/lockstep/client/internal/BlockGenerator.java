@@ -58,7 +58,7 @@ final class BlockGenerator implements IdGenerator {
         Json json = response.json();
         Range ids =
             new Range(Long.parseLong(json.text("first")), Long.parseLong(json.text("last")));
-        finish(() -> store(ids, KnownCluster.idOf(response.head)));
+        finish(() -> store(ids, response.head.clusterId));
       } catch (RuntimeException | Error e) {
         fail(e);
       }

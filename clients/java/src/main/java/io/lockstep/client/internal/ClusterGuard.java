@@ -99,7 +99,7 @@ final class ClusterGuard {
       Attempt probe = new Attempt(api, route, PROBE_TIMEOUT, timeLeft);
       try (ResponseStream response =
           probe.send(Request.get("/livez"), new LinkedHashMap<>(), credentials)) {
-        if (KnownCluster.idOf(response).equals(cluster)) {
+        if (response.clusterId.equals(cluster)) {
           return true;
         }
       } catch (Sockets.Exhausted e) {

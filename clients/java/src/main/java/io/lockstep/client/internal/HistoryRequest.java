@@ -3,10 +3,12 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.History;
 import io.lockstep.client.Json;
+import io.lockstep.client.Stamp;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +103,7 @@ final class HistoryRequest implements History {
   }
 
   private static Entry entry(Json change) {
-    return new Entry(
-        change.number("revision"), KeyJson.stamp(change), KeyJson.change(change, change));
+    Optional<Stamp> stamp = KeyJson.stamp(change);
+    return new Entry(change.number("revision"), stamp, KeyJson.change(change, stamp));
   }
 }

@@ -41,7 +41,7 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
 
   private LeasedSnowflakes.Worker leaseForGenerator(String pool, int bits, Duration ttl) {
     Response response = requestWorkerId(pool, bits, ttl);
-    String cluster = KnownCluster.idOf(response.head);
+    String cluster = response.head.clusterId;
     WorkerIdLease lease = new WorkerIdLease(leases, response);
     return new LeasedSnowflakes.Worker(
         (int) response.json().number("id"),

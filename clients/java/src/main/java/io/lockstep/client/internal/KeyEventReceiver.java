@@ -13,14 +13,7 @@ interface KeyEventReceiver extends WatchThread.Receiver {
   @Override
   default void frame(Json frame) throws InterruptedException {
     switch (frame.text("event")) {
-      case "change" ->
-          event(
-              new WatchEvent.Changes(
-                  frame.number("revision"),
-                  KeyJson.stamp(frame),
-                  frame.list("events").stream()
-                      .map(event -> KeyJson.change(event, frame))
-                      .toList()));
+      case "change" -> event(KeyJson.changes(frame));
       case "state" -> event(new WatchEvent.State(frame.number("revision"), KeyJson.items(frame)));
       case "reset" -> event(new WatchEvent.Reset(frame.text("reason")));
       default -> progress(frame.number("revision"));

@@ -5,7 +5,8 @@ import io.lockstep.client.Change;
 import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.Stamp;
-import java.time.Instant;
+import io.lockstep.client.WatchEvent;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -71,20 +72,28 @@ final class KeyJson {
     }
     Optional<String> author =
         json.has("author") ? Optional.of(json.text("author")) : Optional.empty();
-    return Optional.of(new Stamp(Instant.parse(json.text("time")), author));
+    return Optional.of(new Stamp(Times.parse(json.text("time")), author));
   }
 
-  /** Reads the event of a key. Its time and author are in {@code revision}. */
-  static Change change(Json event, Json revision) {
+  /** Reads the event of a key. The stamp is that of its revision. */
+  static Change change(Json event, Optional<Stamp> stamp) {
     Change.Type type = Change.Type.valueOf(event.text("type").toUpperCase(Locale.ROOT));
     Bytes key = name(event, "key");
     return new Change(
         type,
         key,
-        type == Change.Type.PUT
-            ? Optional.of(keyValue(key, event, stamp(revision)))
-            : Optional.empty(),
+        type == Change.Type.PUT ? Optional.of(keyValue(key, event, stamp)) : Optional.empty(),
         nested(key, event, "previous"));
+  }
+
+  /** Reads the frame of a watch that has the events of one revision. */
+  static WatchEvent.Changes changes(Json frame) {
+    Optional<Stamp> stamp = stamp(frame);
+    List<Change> changes = new ArrayList<>();
+    for (Json event : frame.list("events")) {
+      changes.add(change(event, stamp));
+    }
+    return new WatchEvent.Changes(frame.number("revision"), stamp, changes);
   }
 
   /** Reads the field {@code items}. */

@@ -30,13 +30,6 @@ final class KnownCluster {
   private final AtomicReference<State> state =
       new AtomicReference<>(new State("", UNKNOWN_EPOCH, List.of()));
 
-  /**
-   * Returns the empty string if the response is not from a node, or if the node has no cluster yet.
-   */
-  static String idOf(ResponseStream response) {
-    return response.header("Lockstep-Cluster").orElse("");
-  }
-
   private static long epochOf(ResponseStream response) {
     String epoch = response.header("Lockstep-Epoch").orElse("");
     return EPOCH.matcher(epoch).matches() ? Long.parseLong(epoch) : UNKNOWN_EPOCH;
@@ -68,7 +61,7 @@ final class KnownCluster {
    * @param gone a cluster for which no endpoint responds, so that an older one may follow it
    */
   Verdict observe(ResponseStream response, @Nullable String gone) {
-    String id = idOf(response);
+    String id = response.clusterId;
     while (true) {
       State known = state.get();
       if ((id.equals(known.id) && known.epoch != UNKNOWN_EPOCH) || !ID.matcher(id).matches()) {

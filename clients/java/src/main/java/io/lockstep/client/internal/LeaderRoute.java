@@ -25,8 +25,7 @@ final class LeaderRoute {
   /** A member of a cluster. The endpoints could belong to two clusters with the same node names. */
   private record Member(String cluster, String node) {
     static Member of(ResponseStream response, String header) {
-      return new Member(
-          response.header("Lockstep-Cluster").orElse(""), response.header(header).orElse(""));
+      return new Member(response.clusterId, response.header(header).orElse(""));
     }
   }
 

@@ -8,6 +8,7 @@ import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.hc.core5.http.ClassicHttpResponse;
@@ -23,6 +24,10 @@ public final class ResponseStream implements ApiStream {
   private static final int BUFFER_BYTES = 32 << 10;
 
   final Route route;
+
+  /** Empty if the response is not from a node, or if the node has no cluster yet. */
+  final String clusterId;
+
   private final ConnectionPool pool;
   private final KnownCluster cluster;
   private final Connection connection;
@@ -43,6 +48,7 @@ public final class ResponseStream implements ApiStream {
     this.cluster = api.cluster;
     this.connection = connection;
     this.response = response;
+    this.clusterId = header("Lockstep-Cluster").orElse("");
     this.body = entity == null ? InputStream.nullInputStream() : entity.getContent();
   }
 
@@ -73,18 +79,37 @@ public final class ResponseStream implements ApiStream {
 
   @Override
   public byte @Nullable [] readLine(Duration silence) throws IOException, InterruptedException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    while (fill(silence)) {
-      int start = unread.position();
-      while (unread.hasRemaining()) {
-        if (unread.get() == '\n') {
-          line.write(unread.array(), start, unread.position() - start - 1);
-          return line.toByteArray();
-        }
+    return readLine(silence, () -> {});
+  }
+
+  /** Reads a line, and runs {@code beforeWait} each time that it needs more from the connection. */
+  byte @Nullable [] readLine(Duration silence, Runnable beforeWait)
+      throws IOException, InterruptedException {
+    ByteArrayOutputStream begun = null;
+    while (true) {
+      if (!unread.hasRemaining()) {
+        beforeWait.run();
       }
-      line.write(unread.array(), start, unread.position() - start);
+      if (!fill(silence)) {
+        return null;
+      }
+      byte[] bytes = unread.array();
+      int start = unread.position();
+      int limit = unread.limit();
+      int end = start;
+      while (end < limit && bytes[end] != '\n') {
+        end++;
+      }
+      unread.position(Math.min(end + 1, limit));
+      if (end < limit && begun == null) {
+        return Arrays.copyOfRange(bytes, start, end);
+      }
+      begun = begun == null ? new ByteArrayOutputStream() : begun;
+      begun.write(bytes, start, end - start);
+      if (end < limit) {
+        return begun.toByteArray();
+      }
     }
-    return null;
   }
 
   /** Reads the whole body, within the deadline of the attempt. */
@@ -123,7 +148,7 @@ public final class ResponseStream implements ApiStream {
   /** Ends a stream whose cluster was replaced after the stream began. */
   private boolean fill(Duration silence) throws IOException, InterruptedException {
     boolean filled = receive(silence);
-    if (cluster.hasReplaced(KnownCluster.idOf(this))) {
+    if (cluster.hasReplaced(clusterId)) {
       close();
       throw new ClusterGuard.Replaced();
     }

@@ -61,6 +61,11 @@ final class ResumingWatch implements ApiWatch {
 
   @Override
   public Json next() throws InterruptedException {
+    return next(() -> {});
+  }
+
+  /** Returns the next frame. It runs {@code beforeWait} before each step that may block. */
+  Json next(Runnable beforeWait) throws InterruptedException {
     while (true) {
       if (closed || api.isClosed()) {
         close();
@@ -73,6 +78,7 @@ final class ResumingWatch implements ApiWatch {
       }
       ResponseStream current = stream;
       if (current == null) {
+        beforeWait.run();
         reconnect();
         continue;
       }
@@ -80,7 +86,7 @@ final class ResumingWatch implements ApiWatch {
         disconnect(current);
         continue;
       }
-      Json frame = read(current);
+      Json frame = read(current, beforeWait);
       if (frame != null) {
         return frame;
       }
@@ -200,10 +206,11 @@ final class ResumingWatch implements ApiWatch {
   }
 
   /** Reads one line. Returns null if it is not for the reader, or if the connection has ended. */
-  private @Nullable Json read(ResponseStream current) throws InterruptedException {
+  private @Nullable Json read(ResponseStream current, Runnable beforeWait)
+      throws InterruptedException {
     byte[] line;
     try {
-      line = current.readLine(SILENCE_MAX);
+      line = current.readLine(SILENCE_MAX, beforeWait);
     } catch (IOException e) {
       if (!closed) {
         api.connections.closeStale(System.nanoTime(), Sockets.Purpose.CALL);
@@ -211,6 +218,7 @@ final class ResumingWatch implements ApiWatch {
       line = null;
     }
     if (line == null) {
+      beforeWait.run();
       leaveNode(current, "a watch lost its connection");
       pauseBriefly();
       return null;
@@ -221,16 +229,18 @@ final class ResumingWatch implements ApiWatch {
     } catch (IllegalArgumentException e) {
       throw notLockstep();
     }
+    if (frame.text("event").equals("change")) {
+      // The first change can be older than the revision in the response's header.
+      position = frame.number("revision");
+      return frame;
+    }
+    beforeWait.run();
     return handle(current, frame);
   }
 
+  /** Handles a frame that is no change. */
   private @Nullable Json handle(ResponseStream current, Json frame) throws InterruptedException {
     switch (frame.text("event")) {
-      case "change" -> {
-        // The first change can be older than the revision in the response's header.
-        position = frame.number("revision");
-        return frame;
-      }
       case "progress" -> {
         if (position != INITIAL) {
           position = Math.max(position, frame.number("revision"));

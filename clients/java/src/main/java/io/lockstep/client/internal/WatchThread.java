@@ -11,6 +11,9 @@ final class WatchThread {
   interface Receiver {
     void frame(Json frame) throws InterruptedException;
 
+    /** No further frame may follow for some time. This call must not block. */
+    default void flush() {}
+
     /** The watch has ended. This is the last call. */
     void ended(LockstepException reason);
   }
@@ -50,9 +53,10 @@ final class WatchThread {
 
   private void run() {
     LockstepException reason = ResumingWatch.closedError();
+    Runnable flush = receiver::flush;
     try (frames) {
       while (true) {
-        receiver.frame(frames.next());
+        receiver.frame(frames.next(flush));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -63,6 +67,7 @@ final class WatchThread {
       reason = new LockstepException("bad-response", Outcome.NOT_APPLIED, 0, message, e);
     } finally {
       running.remove(this);
+      receiver.flush();
       receiver.ended(reason);
     }
   }

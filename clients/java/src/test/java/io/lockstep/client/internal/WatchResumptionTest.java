@@ -1,10 +1,13 @@
 package io.lockstep.client.internal;
 
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.client.ApiWatch.Target;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Change;
 import io.lockstep.client.KeyValue;
@@ -13,13 +16,18 @@ import io.lockstep.client.PrefixCache;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchEvent;
 import io.lockstep.client.internal.ScriptedNode.Reply;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -236,6 +244,83 @@ class WatchResumptionTest {
     assertEquals(changes(6), watch.take());
     assertEquals("forbidden", assertThrows(LockstepException.class, watch::take).code());
     assertEquals(403, assertThrows(LockstepException.class, watch::take).status());
+  }
+
+  @Test
+  void eventsArriveBeforeThePauseAfterAGoodbye() throws Exception {
+    stream(change(6) + change(7) + "{'event':'goodbye','retry_ms':3600000}\n");
+    Watch watch = client.watch("k").open();
+
+    assertEquals(List.of(changes(6), changes(7)), List.of(watch.take(), watch.take()));
+    assertEquals(Optional.empty(), watch.poll(Duration.ZERO));
+  }
+
+  @Test
+  void watchAnnouncesEachWaitForItsConnection() throws Exception {
+    String head = "HTTP/1.1 200 OK\r\nLockstep-Revision: 5\r\n\r\n";
+    String frames = (change(6) + change(7) + change(8)).replace('\'', '"');
+    int cut = frames.length() - 9;
+    Queue<String> parts =
+        new ArrayDeque<>(List.of(frames.substring(0, cut), frames.substring(cut)));
+    try (SocketNode sockets =
+            new SocketNode(
+                connection -> {
+                  SocketNode.readHead(connection);
+                  SocketNode.write(connection, head);
+                });
+        Api api =
+            new Api(
+                node.settings().endpoints(List.of("127.0.0.1:" + sockets.port())).build(Map.of()));
+        ResumingWatch watch =
+            ResumingWatch.open(api, new Target("key", Bytes.of("k"), false, false, 0, false))) {
+      Socket connection = sockets.connections.getFirst();
+      Runnable sendPart =
+          () -> assertDoesNotThrow(() -> SocketNode.write(connection, parts.remove()));
+
+      assertEquals(6, watch.next(sendPart).number("revision"));
+      assertEquals(7, watch.next(sendPart).number("revision"));
+      assertEquals(1, parts.size());
+      assertEquals(8, watch.next(sendPart).number("revision"));
+    }
+  }
+
+  @Test
+  void invalidFrameEndsTheWatchAfterEarlierEvents() throws Exception {
+    stream(change(6) + "{\n");
+    Watch watch = client.watch("k").open();
+
+    assertEquals(changes(6), watch.take());
+    assertEquals("bad-response", assertThrows(LockstepException.class, watch::take).code());
+  }
+
+  @Test
+  void slowReaderStopsTheWatchAndThenGetsEachEventInOrder() throws Exception {
+    int last = 4 * QueuedWatch.BATCHES_MAX * QueuedWatch.BATCH_EVENTS_MAX;
+    stream(IntStream.rangeClosed(6, last).mapToObj(WatchResumptionTest::change).collect(joining()));
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    Watch watch = client.watch("k").open();
+    Waits.until(() -> node.seen.size() > 1 || waitsForRoom(before));
+    assertEquals(List.of(WATCH), node.lines());
+
+    for (int revision = 6; revision <= last; revision++) {
+      assertEquals(changes(revision), watch.take());
+    }
+  }
+
+  private static boolean waitsForRoom(Set<Thread> others) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> !others.contains(thread) && thread.getName().equals("lockstep-watch"))
+        .anyMatch(thread -> thread.getState() == Thread.State.WAITING);
+  }
+
+  @Test
+  void closedWatchGivesNoQueuedEvent() throws Exception {
+    stream(change(6) + change(7));
+    Watch watch = client.watch("k").open();
+    assertEquals(changes(6), watch.take());
+    watch.close();
+
+    assertEquals("closed", assertThrows(LockstepException.class, watch::take).code());
   }
 
   @Test
