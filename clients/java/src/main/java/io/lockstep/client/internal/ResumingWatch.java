@@ -64,7 +64,9 @@ final class ResumingWatch implements ApiWatch {
     return next(() -> {});
   }
 
-  /** Returns the next frame. It runs {@code beforeWait} before each step that may block. */
+  /**
+   * Returns the next frame. It runs {@code beforeWait} before each step that may block for long.
+   */
   Json next(Runnable beforeWait) throws InterruptedException {
     while (true) {
       if (closed || api.isClosed()) {
@@ -218,7 +220,6 @@ final class ResumingWatch implements ApiWatch {
       line = null;
     }
     if (line == null) {
-      beforeWait.run();
       leaveNode(current, "a watch lost its connection");
       pauseBriefly();
       return null;

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 class WatchResumptionTest {
   private static final String WATCH = "GET /v1/watch/k?kind=key&prefix=false";
+  private static final Target TARGET = new Target("key", Bytes.of("k"), false, false, 0, false);
 
   private final ScriptedNode node = new ScriptedNode();
   private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
@@ -271,8 +272,7 @@ class WatchResumptionTest {
         Api api =
             new Api(
                 node.settings().endpoints(List.of("127.0.0.1:" + sockets.port())).build(Map.of()));
-        ResumingWatch watch =
-            ResumingWatch.open(api, new Target("key", Bytes.of("k"), false, false, 0, false))) {
+        ResumingWatch watch = ResumingWatch.open(api, TARGET)) {
       Socket connection = sockets.connections.getFirst();
       Runnable sendPart =
           () -> assertDoesNotThrow(() -> SocketNode.write(connection, parts.remove()));
@@ -281,6 +281,14 @@ class WatchResumptionTest {
       assertEquals(7, watch.next(sendPart).number("revision"));
       assertEquals(1, parts.size());
       assertEquals(8, watch.next(sendPart).number("revision"));
+    }
+  }
+
+  @Test
+  void watchAnnouncesTheWaitForANewConnection() throws Exception {
+    try (Api api = new Api(node.settings().build(Map.of()));
+        ResumingWatch watch = ResumingWatch.unconnected(api, TARGET, null)) {
+      assertEquals(6, watch.next(() -> stream(change(6))).number("revision"));
     }
   }
 
