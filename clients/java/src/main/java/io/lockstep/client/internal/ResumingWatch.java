@@ -61,6 +61,13 @@ final class ResumingWatch implements ApiWatch {
 
   @Override
   public Json next() throws InterruptedException {
+    return next(() -> {});
+  }
+
+  /**
+   * Returns the next frame. It runs {@code beforeWait} before each step that may block for long.
+   */
+  Json next(Runnable beforeWait) throws InterruptedException {
     while (true) {
       if (closed || api.isClosed()) {
         close();
@@ -73,6 +80,7 @@ final class ResumingWatch implements ApiWatch {
       }
       ResponseStream current = stream;
       if (current == null) {
+        beforeWait.run();
         reconnect();
         continue;
       }
@@ -80,7 +88,7 @@ final class ResumingWatch implements ApiWatch {
         disconnect(current);
         continue;
       }
-      Json frame = read(current);
+      Json frame = read(current, beforeWait);
       if (frame != null) {
         return frame;
       }
@@ -200,10 +208,11 @@ final class ResumingWatch implements ApiWatch {
   }
 
   /** Reads one line. Returns null if it is not for the reader, or if the connection has ended. */
-  private @Nullable Json read(ResponseStream current) throws InterruptedException {
+  private @Nullable Json read(ResponseStream current, Runnable beforeWait)
+      throws InterruptedException {
     byte[] line;
     try {
-      line = current.readLine(SILENCE_MAX);
+      line = current.readLine(SILENCE_MAX, beforeWait);
     } catch (IOException e) {
       if (!closed) {
         api.connections.closeStale(System.nanoTime(), Sockets.Purpose.CALL);
@@ -221,16 +230,18 @@ final class ResumingWatch implements ApiWatch {
     } catch (IllegalArgumentException e) {
       throw notLockstep();
     }
+    if (frame.text("event").equals("change")) {
+      // The first change can be older than the revision in the response's header.
+      position = frame.number("revision");
+      return frame;
+    }
+    beforeWait.run();
     return handle(current, frame);
   }
 
+  /** Handles a frame that is no change. */
   private @Nullable Json handle(ResponseStream current, Json frame) throws InterruptedException {
     switch (frame.text("event")) {
-      case "change" -> {
-        // The first change can be older than the revision in the response's header.
-        position = frame.number("revision");
-        return frame;
-      }
       case "progress" -> {
         if (position != INITIAL) {
           position = Math.max(position, frame.number("revision"));
