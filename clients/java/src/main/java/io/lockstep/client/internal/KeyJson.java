@@ -6,6 +6,7 @@ import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.Stamp;
 import io.lockstep.client.WatchEvent;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -72,7 +73,7 @@ final class KeyJson {
     }
     Optional<String> author =
         json.has("author") ? Optional.of(json.text("author")) : Optional.empty();
-    return Optional.of(new Stamp(Times.parse(json.text("time")), author));
+    return Optional.of(new Stamp(Instant.parse(json.text("time")), author));
   }
 
   /** Reads the event of a key. The stamp is that of its revision. */

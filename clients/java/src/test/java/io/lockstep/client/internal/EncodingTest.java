@@ -8,11 +8,7 @@ import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.Random;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,38 +39,6 @@ class EncodingTest {
   @CsvSource({"'', ''", "a?, 613f", "ä, c3a4", "\uFFFD, efbfbd", "\uD83D\uDE00, f09f9880"})
   void textBecomesUtf8(String text, String hex) {
     assertEquals(hex, HexFormat.of().formatHex(Bytes.of(text).toArray()));
-  }
-
-  @Test
-  void timeIsReadAsTheJdkReadsIt() {
-    Random random = new Random(1);
-    List<String> texts =
-        List.of(
-            "2027-01-06T05:59:18.774Z",
-            "2028-02-29T23:59:60.001Z",
-            "1970-12-31T24:00:00.000Z",
-            "2027-01-06T05:59:18Z",
-            "2027-01-06T05:59:18.774Z0",
-            "2027-01-06T05:59:18.774+01:00");
-    String characters = "01234567890123456789+-:.TZt \u0663";
-    for (int i = 0; i < 5_000; i++) {
-      char[] changed = texts.get(i % texts.size()).toCharArray();
-      for (int changes = random.nextInt(3); changes > 0; changes--) {
-        changed[random.nextInt(changed.length)] =
-            characters.charAt(random.nextInt(characters.length()));
-      }
-      String text = new String(changed);
-
-      assertEquals(timeOrError(Instant::parse, text), timeOrError(Times::parse, text), text);
-    }
-  }
-
-  private static String timeOrError(Function<String, Instant> parser, String text) {
-    try {
-      return parser.apply(text).toString();
-    } catch (DateTimeParseException e) {
-      return e.toString();
-    }
   }
 
   @Test
