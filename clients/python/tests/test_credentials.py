@@ -115,6 +115,7 @@ class TokenTest(FolderTestCase):
         change = {"event": "change", "revision": 5, "events": []}
         denied = {"event": "denied", "code": "unauthenticated"}
         node = ScriptedNode(self, (200, denied), (401, denied), (200, change))
+        node.response_headers["Lockstep-Revision"] = "4"
         with self.connect(node.url, token_file=self.file).watch("a", from_revision=5) as watch:
             self.renew("secret-2")
             self.assertEqual(5, next(watch).revision)
