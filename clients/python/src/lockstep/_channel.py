@@ -6,7 +6,6 @@ a signal handler therefore reaches the program, and does not count as a fault of
 
 import contextlib
 import errno
-import io
 import os
 import select
 import socket
@@ -28,6 +27,7 @@ UNTRUSTED = "the client does not trust its certificate"
 BROKEN = "no complete response"
 CANNOT_CONNECT = "cannot connect"
 NO_SOCKET = "the process cannot open a socket"
+_READ_BYTES = 1 << 16
 _NO_LINGER = struct.pack("hh" if sys.platform == "win32" else "ii", 1, 0)
 
 
@@ -40,15 +40,8 @@ class NetworkError(Exception):
     """An attempt failed below HTTP. The text is the reason, in a few words."""
 
 
-class Interruption(BaseException):
-    """Carries the program's exception past the handlers of http.client and io."""
-
-    def __init__(self, error: Exception) -> None:
-        self.error = error
-
-
 class Channel:
-    """The socket as http.client sees it.
+    """The bytes of one connection.
 
     Attributes:
         silence_max: makes each read set a new deadline.
@@ -59,7 +52,6 @@ class Channel:
         self.deadline = deadline
         self.silence_max: float | None = None
         self.before_send: Callable[[], None] = lambda: None
-        self._unsent = b""
         self._pid = os.getpid()
         self._socket = sock
 
@@ -81,35 +73,23 @@ class Channel:
         self._socket = sock
         self._run(sock.do_handshake, CANNOT_CONNECT)
 
-    def sendall(self, data: bytes) -> None:
-        """Only collects the data, because http.client passes the head and the body separately."""
-        self._unsent += data
-
-    def flush(self) -> None:
+    def send(self, data: bytes) -> None:
         """Sends a short request in one write, so that no deadline can pass in its middle."""
-        rest, self._unsent = memoryview(self._unsent), b""
+        rest = memoryview(data)
         while rest:
             rest = rest[self._run(partial(self._send, rest), BROKEN, writing=True) :]
 
-    def readinto(self, buffer: Any) -> int:
-        try:
-            if self.silence_max is not None:
-                self.deadline = Deadline(time.monotonic() + self.silence_max, self.deadline.check)
-            if self.deadline.has_passed():
-                raise NetworkError(TIMED_OUT)
-            return self._run(lambda: self._socket.recv_into(buffer), BROKEN)
-        except (ValueError, OSError) as error:
-            raise Interruption(error) from None
-
-    def makefile(self, mode: str) -> io.BufferedReader:
-        return io.BufferedReader(_Reader(self))
+    def receive(self) -> bytes:
+        """Waits for bytes, and returns none if the peer has closed the connection."""
+        if self.silence_max is not None:
+            self.deadline = Deadline(time.monotonic() + self.silence_max, self.deadline.check)
+        if self.deadline.has_passed():
+            raise NetworkError(TIMED_OUT)
+        return self._run(partial(self._socket.recv, _READ_BYTES), BROKEN)
 
     def is_quiet(self) -> bool:
         """An idle connection has nothing to read, unless the node has closed it."""
         return not _is_ready(self._socket, False, 0)
-
-    def close(self) -> None:
-        """Does nothing, because http.client may call it before it has read the body."""
 
     def disconnect(self, discard_unsent: bool) -> None:
         """After a plain close, the kernel would go on to send what it has buffered."""
@@ -141,19 +121,6 @@ class Channel:
     def _await_socket(self, writing: bool) -> None:
         if not self.deadline.wait(partial(_is_ready, self._socket, writing)):
             raise NetworkError(TIMED_OUT)
-
-
-class _Reader(io.RawIOBase):
-    """Has no `close` in Python, because a finalizer would swallow the exception of a signal."""
-
-    def __init__(self, channel: Channel) -> None:
-        self._channel = channel
-
-    def readable(self) -> bool:
-        return True
-
-    def readinto(self, buffer: Any) -> int:
-        return self._channel.readinto(buffer)
 
 
 def _is_ready(sock: socket.socket, writing: bool, timeout: float) -> bool:

@@ -1,42 +1,20 @@
 """HTTP connections, and the pool of idle ones."""
 
-import http.client
 import math
 import socket
 import ssl
 import time
 from collections import deque
 from collections.abc import Callable, Mapping
-from functools import partial
-from typing import Any, TypeVar
 
-from ._channel import BROKEN, NO_SOCKET, Channel, Interruption, NetworkError
+from ._channel import BROKEN, NO_SOCKET, Channel, NetworkError
 from ._deadline import Deadline
+from ._http import Incoming, format_request
 from ._request import Purpose
 from ._routes import Route
 from ._sockets import Sockets
 
-T = TypeVar("T")
-
 _IDLE_MAX = 16
-_READ_BYTES = 1 << 16
-
-
-class _Response(http.client.HTTPResponse):
-    """Mends two places at which http.client departs from RFC 9110 and RFC 9112."""
-
-    fp: Any = None  # The finalizer needs it, also if an interrupt has ended the constructor.
-
-    def _read_status(self) -> tuple[str, int, str]:
-        """Makes it skip every interim response, and not only 100."""
-        version, status, reason = super()._read_status()  # type: ignore[misc]
-        return version, 100 if 101 < status < 200 else status, reason
-
-    def _read_next_chunk_size(self) -> int:
-        size: int = super()._read_next_chunk_size()  # type: ignore[misc]
-        if size < 0:
-            raise http.client.HTTPException("negative size of a chunk")
-        return size
 
 
 class Connection:
@@ -56,16 +34,15 @@ class Connection:
         self.idle_since = 0.0
         self.is_suspect = False  # It has outlived a failure only because renewals need it.
         self.check_line: Callable[[], None] = lambda: None
-        self._response: http.client.HTTPResponse | None = None
+        self._response: Incoming | None = None
+        self._lines = deque[bytes]()
+        self._partial_line: list[bytes] = []
         self._sockets = sockets
         self._channel = Channel(sockets.open(route.address.family, purpose), deadline)
         try:
             self._channel.connect(route.address)
             if tls is not None and route.endpoint.secure:
                 self._channel.start_tls(tls, route.endpoint.host)
-            self._http = http.client.HTTPConnection(route.endpoint.host, route.endpoint.port)
-            self._http.sock = self._channel
-            self._http.response_class = _Response
         except BaseException:
             self.close()
             raise
@@ -82,58 +59,54 @@ class Connection:
     def send(self, method: str, target: str, headers: Mapping[str, str], body: bytes | None) -> int:
         """Sends a request, reads the head of the response, and returns the status."""
         try:
-            self._http.request(method, target, body, headers)
-            self._channel.flush()
+            self._channel.send(format_request(method, target, self.route.endpoint, headers, body))
         except NetworkError as error:
             # A node refuses a large body before its end. Its response then says why.
             if str(error) != BROKEN:
                 raise
-        self._response = _receive(self._http.getresponse)
+        self._response = Incoming(self._channel.receive)
         return self._response.status
 
     def header(self, name: str) -> str | None:
         assert self._response is not None
-        return self._response.getheader(name)
+        return self._response.headers.get(name.lower())
 
     def read_body(self, limit: float = math.inf) -> bytes:
         """Returns nothing if the body is above the limit. The caller must then close it."""
         assert self._response is not None
-        with self._response as response:
-            body = bytearray()
-            while part := _receive(partial(response.read, _READ_BYTES)):
-                body += part
-                if len(body) > limit:
-                    return b""
-            if response.length:
-                raise NetworkError(BROKEN)
-            return bytes(body)
+        body = bytearray()
+        while part := self._response.read():
+            body += part
+            if len(body) > limit:
+                return b""
+        return bytes(body)
 
     def read_line(self) -> bytes:
+        """Reads from the socket only if no whole line is left, so a slow reader slows the node."""
         assert self._response is not None
-        line = _receive(self._response.readline)
-        if not line.endswith(b"\n"):
-            raise NetworkError(BROKEN)
+        while not self._lines:
+            if not (part := self._response.read()):
+                raise NetworkError(BROKEN)
+            *lines, rest = part.split(b"\n")
+            if lines:
+                lines[0] = b"".join([*self._partial_line, lines[0]])
+                self._partial_line.clear()
+                self._lines.extend(lines)
+            self._partial_line.append(rest)
         self.check_line()
-        return line
+        return self._lines.popleft()
+
+    def peek_line(self) -> bytes | None:
+        """Returns the next line if `read_line` would not have to wait for it."""
+        return self._lines[0] if self._lines else None
 
     def is_reusable(self) -> bool:
-        return self._http.sock is not None and self._channel.is_quiet()
+        assert self._response is not None
+        return self._response.allows_next_request() and self._channel.is_quiet()
 
     def close(self, discard_unsent: bool = False) -> None:
         self._channel.disconnect(discard_unsent)
         self._sockets.replace_spares()
-        if self._response:
-            self._response.close()
-
-
-def _receive(read: Callable[[], T]) -> T:
-    try:
-        return read()
-    except http.client.HTTPException:
-        raise NetworkError(BROKEN) from None
-    except Interruption as interruption:
-        error = interruption.error
-    raise error
 
 
 def _close_if_idle(connection: Connection, idle: deque[Connection]) -> None:

@@ -20,9 +20,12 @@ class _ResponseObject(dict[str, Any]):
         raise bad_response(f"The response lacks the field '{field}'")
 
 
+_DECODER = json.JSONDecoder(object_hook=_ResponseObject)
+
+
 def json_object(body: bytes) -> Json | None:
     try:
-        value = json.loads(body, object_hook=_ResponseObject)
+        value = _DECODER.decode(body.decode("utf-8", "surrogatepass"))
     except (json.JSONDecodeError, UnicodeDecodeError, RecursionError):
         return None
     except ValueError as error:

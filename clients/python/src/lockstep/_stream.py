@@ -58,21 +58,8 @@ class Stream(ABC, Generic[E]):
         return self
 
     def __next__(self) -> E:
-        if os.getpid() != self._pid:
-            raise RuntimeError("The watch belongs to the parent process. Open a new one.")
-        try:
-            with self._reading:
-                while not self._is_closed():
-                    if events := self._advance():
-                        return events[0]
-        except BaseException as error:
-            # An exception such as KeyboardInterrupt can leave the stream inside a frame.
-            self._disconnect()
-            if not (isinstance(error, LockstepError) and self._is_closed()):
-                raise
-        finally:
-            if self._is_closed():
-                self.close()
+        if events := self._take(may_wait=True):
+            return events[0]
         raise StopIteration
 
     def close(self) -> None:
@@ -103,11 +90,52 @@ class Stream(ABC, Generic[E]):
     def _is_closed(self) -> bool:
         return self._closed or self._api.closed
 
+    def _take(self, may_wait: bool) -> list[E]:
+        """Returns the next event. Returns none at the end, or if it would have to wait."""
+        if os.getpid() != self._pid:
+            raise RuntimeError("The watch belongs to the parent process. Open a new one.")
+        try:
+            with self._reading:
+                while not self._is_closed():
+                    if not may_wait:
+                        return self._advance_at_once()
+                    if events := self._advance():
+                        return events
+        except BaseException as error:
+            # An exception such as KeyboardInterrupt can leave the stream inside a frame.
+            self._disconnect()
+            if not (isinstance(error, LockstepError) and self._is_closed()):
+                raise
+        finally:
+            if self._is_closed():
+                self.close()
+        return []
+
+    def _has_line(self) -> bool:
+        stream = self._stream
+        return stream is not None and stream.peek_line() is not None
+
+    def _has_moved(self) -> bool:
+        return self._from is not None and self._moves != self._api.mover.moves
+
+    def _advance_at_once(self) -> list[E]:
+        """Takes a change that has arrived. All else stays for `_advance`, because it may pause."""
+        if self._stream is None or self._has_moved():
+            return []
+        frame = json_object(self._stream.peek_line() or b"")
+        if frame is None or frame.get("event") != "change":
+            return []
+        try:
+            self._stream.read_line()
+        except NetworkError:
+            return []
+        return self._handle(frame)
+
     def _advance(self) -> list[E]:
         if self._reset:
             reset, self._reset = self._reset, []
             return reset
-        if self._from is not None and self._moves != self._api.mover.moves:
+        if self._has_moved():
             self._disconnect()
         if self._stream is None:
             return self._reconnect()

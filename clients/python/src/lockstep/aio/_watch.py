@@ -1,5 +1,6 @@
 """Watches and caches."""
 
+import asyncio
 from collections.abc import Callable
 from functools import partial
 from typing import Generic, TypeVar
@@ -33,16 +34,16 @@ class Watch(Generic[E]):
     async def __anext__(self) -> E:
         if self._is_awaited:
             raise RuntimeError("Another task reads this watch. Open one for each task.")
-        self._reading = self._reading or self._threads.start(self._read)
         self._is_awaited = True
         try:
-            events = await self._reading.result()
-        except Exception:
-            self._reading = None
-            raise
+            events = []
+            if self._reading is None and self._stream._has_line():
+                # Other tasks and cancellations get their turn before each event.
+                await asyncio.sleep(0)
+                events = self._stream._take(may_wait=False)
+            events = events or await self._take_on_thread()
         finally:
             self._is_awaited = False
-        self._reading = None
         if self._closed or not events:
             raise StopAsyncIteration
         return events[0]
@@ -57,10 +58,16 @@ class Watch(Generic[E]):
     async def __aexit__(self, *exception: object) -> None:
         self.close()
 
-    def _read(self) -> list[E]:
-        for event in self._stream:
-            return [event]
-        return []
+    async def _take_on_thread(self) -> list[E]:
+        if self._reading is None:
+            self._reading = self._threads.start(partial(self._stream._take, may_wait=True))
+        try:
+            events = await self._reading.result()
+        except Exception:
+            self._reading = None
+            raise
+        self._reading = None
+        return events
 
 
 def open_watch(threads: Threads, function: Callable[[], Stream[E]]) -> Opening[Watch[E]]:
