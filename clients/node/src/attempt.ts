@@ -165,14 +165,24 @@ function isSuccess({ statusCode = 0, headers }: http.IncomingMessage): boolean {
   return statusCode < 400 && "lockstep-node" in headers;
 }
 
-async function readBody(raw: http.IncomingMessage): Promise<Buffer> {
+/** It uses events, because an asynchronous iterator is slow to set up. */
+function readBody(raw: http.IncomingMessage): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let room = isSuccess(raw) ? Infinity : PROBLEM_BYTES_MAX;
-  for await (const chunk of raw as AsyncIterable<Buffer>) {
-    chunks.push(chunk);
-    if ((room -= chunk.length) < 0) break;
-  }
-  return Buffer.concat(chunks);
+  return new Promise((resolve, reject) => {
+    const finish = () => resolve(Buffer.concat(chunks));
+    const failIfCut = () => {
+      if (!raw.readableEnded) reject(raw.errored ?? new Error("Premature close"));
+    };
+    if (raw.destroyed) failIfCut();
+    raw.on("end", finish).on("error", reject).on("close", failIfCut);
+    raw.on("data", (chunk: Buffer) => {
+      chunks.push(chunk);
+      if ((room -= chunk.length) >= 0) return;
+      finish();
+      raw.destroy();
+    });
+  });
 }
 
 function readRefusal(status: number, headers: http.IncomingHttpHeaders, body: string): Error {

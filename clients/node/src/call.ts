@@ -78,8 +78,9 @@ export class Call {
 
   async run(): Promise<Answer> {
     const { transport, request } = this;
-    const scope = new Scope(request.signal, request.purpose ? undefined : transport.closed);
-    this.#message.signal = scope.signal;
+    const closed = request.purpose ? undefined : transport.closed;
+    const scope = request.signal && new Scope(request.signal, closed);
+    this.#message.signal = scope?.signal ?? closed;
     try {
       if (request.waitMs) return await this.#runWithKey();
       const slots = request.purpose === "upkeep" ? transport.upkeep : transport.calls;
@@ -90,7 +91,7 @@ export class Call {
         transport.pool.closeStale(this.#route, this.#timeoutMs / 2, false);
       return await this.#runWithKey().finally(() => slots.give());
     } finally {
-      scope.end();
+      scope?.end();
     }
   }
 

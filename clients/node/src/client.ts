@@ -138,11 +138,13 @@ export class Lockstep {
     const path = keyPath("/v1/watch/", election);
     const stream = new Stream(this.#transport, path, { kind: "election" });
     let reported: api.Leader | undefined | null = null;
-    for await (const step of stream.steps(options.signal)) {
-      if (step.type === "reset") continue;
-      const last = step.items.at(-1); // A transfer has two events in one revision.
-      const leader = last && last.type !== "vacant" ? readLeader(last) : undefined;
-      if (!isDeepStrictEqual(leader, reported)) yield (reported = leader);
+    for await (const batch of stream.batches(options.signal)) {
+      for (const step of batch) {
+        if (step.type === "reset") continue;
+        const last = step.items.at(-1); // A transfer has two events in one revision.
+        const leader = last && last.type !== "vacant" ? readLeader(last) : undefined;
+        if (!isDeepStrictEqual(leader, reported)) yield (reported = leader);
+      }
     }
   }
 

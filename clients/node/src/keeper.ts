@@ -77,7 +77,7 @@ export class Keeper {
 
   stop(): void {
     this.transport.renewer.remove(this);
-    this.#running.abort();
+    this.#running.abort("stopped"); // The default reason would record a stack.
   }
 
   tick(): void {

@@ -11,9 +11,9 @@ import {
 } from "./encoding.js";
 import { hasCode, ignoring } from "./errors.js";
 import { detailsOf } from "./hold.js";
-import { Stream } from "./stream.js";
+import { Stream, type Step } from "./stream.js";
 import type { Transport } from "./transport.js";
-import type { Change, Keys, WriteOptions } from "./types.js";
+import type { Change, Keys, WatchEvent, WriteOptions } from "./types.js";
 
 const KV = "/v1/kv/";
 
@@ -67,12 +67,8 @@ export function keysOf(transport: Transport): Keys {
       const { prefix, afterRevision, signal } = options;
       const after = afterRevision === undefined ? undefined : BigInt(afterRevision);
       const stream = new Stream(transport, keyPath("/v1/watch/", key), { prefix }, after);
-      for await (const step of stream.steps(signal)) {
-        if (step.type === "reset") yield step;
-        else if (step.type === "state")
-          yield { ...step, type: "state", items: step.items.map(readKeyValue) };
-        else
-          yield { type: "changes", revision: step.revision, changes: step.items.map(readChange) };
+      for await (const batch of stream.batches(signal)) {
+        for (const step of batch) yield readEvent(step);
       }
     },
   };
@@ -107,6 +103,14 @@ export async function write(transport: Transport, request: Request, options: Wri
     }
     throw error;
   }
+}
+
+function readEvent(step: Step): WatchEvent {
+  if (step.type === "reset") return step;
+  const { revision, items } = step;
+  return step.type === "state"
+    ? { type: "state", revision, items: items.map(readKeyValue) }
+    : { type: "changes", revision, changes: items.map(readChange) };
 }
 
 function readChange(item: Item): Change {

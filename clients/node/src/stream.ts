@@ -19,7 +19,17 @@ interface Frame {
   retry_ms?: number;
 }
 
-type Step = { type: "state" | "changes"; revision: bigint; items: Item[] } | { type: "reset" };
+export type Step =
+  { type: "state" | "changes"; revision: bigint; items: Item[] } | { type: "reset" };
+
+/** The progress of one connection. */
+interface Reading {
+  state: Item[][];
+  /** The watch must leave the connection. Only a batch that runs to its end clears this. */
+  isOver?: boolean;
+  /** The pause before it leaves. */
+  pauseMs?: number;
+}
 
 /** A watch that resumes across connections and nodes. */
 export class Stream {
@@ -36,7 +46,11 @@ export class Stream {
     private after?: bigint,
   ) {}
 
-  async *steps(signal: AbortSignal | undefined): AsyncGenerator<Step, void> {
+  /**
+   * Yields the steps that have arrived together, because each asynchronous generator that a step
+   * passes costs time. The caller must finish a batch before it asks for the next.
+   */
+  async *batches(signal: AbortSignal | undefined): AsyncGenerator<Iterable<Step>, void> {
     const { settings, closed, outage } = this.transport;
     const scope = new Scope(signal, closed);
     try {
@@ -49,7 +63,7 @@ export class Stream {
           // A node may still count the previous connection, and a new token may arrive.
           const isRetryable =
             this.#origin && (status === 429 || (status === 401 && settings.credentials.renewable));
-          if (status === 410 && this.after !== undefined) yield* this.#reset();
+          if (status === 410 && this.after !== undefined) yield this.#reset();
           else if (!isTemporary(error) && !isRetryable) throw error;
           else if (!warned) settings.warn(`The watch ${this.path} goes on. ${messageOf(error)}`);
           warned = true;
@@ -61,7 +75,7 @@ export class Stream {
     }
   }
 
-  async *#connect(signal: AbortSignal): AsyncGenerator<Step, void> {
+  async *#connect(signal: AbortSignal): AsyncGenerator<Iterable<Step>, void> {
     const { transport, path, after } = this;
     const start = after === undefined ? { initial: true } : { from: after + 1n, ...this.#origin };
     this.#moves = transport.mover.moves;
@@ -74,7 +88,7 @@ export class Stream {
     const unlink = onAbort(signal, () => answer.raw.destroy());
     try {
       if (!this.#origin && (await this.#startsInTheFuture(answer, signal))) {
-        yield* this.#reset();
+        yield this.#reset();
         return;
       }
       const { "lockstep-cluster": cluster, "lockstep-epoch": epoch } = answer.headers;
@@ -102,11 +116,24 @@ export class Stream {
     return isBeyond(opened) && isBeyond(await send(this.transport, read));
   }
 
-  /** Returns to continue on the next node. It ignores the frames of newer versions. */
-  async *#read({ raw }: Answer, signal: AbortSignal): AsyncGenerator<Step, void> {
-    const state: Item[][] = [];
-    for await (const line of lines(raw)) {
-      if (signal.aborted || this.#hasMoved || !this.transport.cluster.accept(raw.headers)) return;
+  /** Returns to continue on the next node. */
+  async *#read({ raw }: Answer, signal: AbortSignal): AsyncGenerator<Iterable<Step>, void> {
+    const reading: Reading = { state: [] };
+    const mustLeave = () =>
+      signal.aborted || this.#hasMoved || !this.transport.cluster.accept(raw.headers);
+    for await (const lines of lineBatches(raw)) {
+      yield this.#parse(lines, reading, mustLeave);
+      if (reading.pauseMs !== undefined) await sleep(reading.pauseMs, { signal });
+      if (reading.isOver) return;
+    }
+  }
+
+  /** Reads a line only when the program asks for a step. It ignores the frames of newer versions. */
+  *#parse(lines: string[], reading: Reading, mustLeave: () => boolean): Generator<Step, void> {
+    const { state } = reading;
+    reading.isOver = true;
+    for (const line of lines) {
+      if (mustLeave()) return;
       const frame: Frame = parseFields(line);
       const revision = BigInt(frame.revision ?? 0);
       switch (frame.event) {
@@ -131,10 +158,11 @@ export class Stream {
         case "goodbye":
         case "denied": // The next request has new credentials, or gets the reason.
         case undefined:
-          await sleep(frame.retry_ms ?? 0, { signal });
+          reading.pauseMs = frame.retry_ms ?? 0;
           return;
       }
     }
+    reading.isOver = false;
   }
 
   get #hasMoved(): boolean {
@@ -149,7 +177,7 @@ export class Stream {
 }
 
 /** Yields complete lines until the stream breaks or is silent. The program's time does not count. */
-async function* lines(raw: IncomingMessage): AsyncGenerator<string, void> {
+async function* lineBatches(raw: IncomingMessage): AsyncGenerator<string[], void> {
   const chunks = (raw.setEncoding("utf8") as AsyncIterable<string>)[Symbol.asyncIterator]();
   for (let rest = ""; ;) {
     const silence = setTimeout(() => raw.destroy(), SILENCE_MAX_MS);
@@ -159,6 +187,6 @@ async function* lines(raw: IncomingMessage): AsyncGenerator<string, void> {
     const parts = chunk.value.split("\n");
     parts[0] = rest + (parts[0] ?? "");
     rest = parts.pop() ?? "";
-    yield* parts;
+    yield parts;
   }
 }

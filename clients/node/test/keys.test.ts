@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { test } from "node:test";
-import type { WatchEvent } from "../src/index.js";
+import type { Lockstep, WatchEvent } from "../src/index.js";
 import { connect, GRANTED, mock, onNode } from "./support.js";
 
 async function nextChange(events: AsyncGenerator<WatchEvent, void>): Promise<string> {
@@ -74,6 +74,61 @@ test("a node that is behind the revision causes no reset", async (t) => {
   const events = kv.watch("k", { afterRevision: 6 });
   assert.equal((await events.next()).value?.type, "changes");
   await events.return();
+});
+
+function changeFrame(revision: number): string {
+  const events = [
+    { type: "put", key: "k", value: `${revision}`, create_revision: 1, mod_revision: 1 },
+  ];
+  return `${JSON.stringify({ event: "change", revision, events })}\n`;
+}
+
+test("a watch resumes after the last change before a frame that ends its stream", async (t) => {
+  for (const ending of ['{"event":"goodbye","retry_ms":1}\n', "<html>\n"]) {
+    const starts: (string | null)[] = [];
+    const { kv } = await mock(t, (request, response) => {
+      starts.push(new URLSearchParams(request.url?.split("?")[1]).get("from"));
+      if (starts.length > 1) response.end(changeFrame(3));
+      else {
+        response.write(changeFrame(1) + changeFrame(2) + ending + changeFrame(8) + "\n");
+        response.end(changeFrame(9).padStart(200_000));
+      }
+    });
+    const events = kv.watch("k", { afterRevision: 0 });
+    for (const value of ["1", "2", "3"]) assert.equal(await nextChange(events), value);
+    assert.deepEqual(starts, ["1", "3"]);
+    await events.return();
+  }
+});
+
+test("a stopped watch yields none of the changes that have already arrived", async (t) => {
+  for (const code of ["cancelled", "closed"]) {
+    const client = await mock(t, (_, response) => response.end(changeFrame(1) + changeFrame(2)));
+    const stop = new AbortController();
+    const events = client.kv.watch("k", { afterRevision: 0, signal: stop.signal });
+    assert.equal(await nextChange(events), "1");
+    if (code === "closed") await client.close();
+    else stop.abort();
+    await assert.rejects(events.next(), { code });
+  }
+});
+
+test("a read is repeated if its response breaks off, or is foreign and endless", async (t) => {
+  let requests = 0;
+  const { kv } = await mock(t, (request, response) => {
+    if (++requests === 1) response.write('{"key":', () => request.socket.destroy());
+    else if (requests === 2) {
+      const block = Buffer.alloc(1 << 20);
+      response.writeHead(404).on("drain", () => response.write(block));
+      response.write(block);
+    } else response.end('{"key":"k","value":"v","create_revision":1,"mod_revision":1}');
+  });
+  assert.deepEqual([(await kv.get("k"))?.value, requests], ["v", 3]);
+});
+
+test("closing the client ends a read that has no signal", async (t) => {
+  const client: Lockstep = await mock(t, () => void client.close());
+  await assert.rejects(client.kv.get("k"), { code: "closed" });
 });
 
 test("a registered key is written again if a restore has undone the write", async (t) => {
