@@ -42,9 +42,17 @@ final class ImportBatches {
   }
 
   static Json step(ImportEntry entry) {
+    return step(entry, entry.value().toArray());
+  }
+
+  private static Json step(ImportEntry entry, byte[] value) {
     return Json.object()
         .put("put_b64", entry.key().toArray())
-        .put("value_base64", entry.value().toArray())
+        .put("value_base64", value)
         .put("content_type", entry.contentType());
+  }
+
+  static Json stepWithoutValue(ImportEntry entry) {
+    return step(entry, new byte[0]);
   }
 }

@@ -12,6 +12,8 @@ import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
@@ -31,6 +33,8 @@ import picocli.CommandLine.Parameters;
     },
     footer = "Example: etcdctl get app/ --prefix -w json | lockstep kv import -")
 public final class ImportCommand extends ClusterCommand {
+  private static final int OPEN_CHECKS_MAX = 4;
+
   @Parameters(
       paramLabel = "FILE",
       description = "The file, or - for the standard input.",
@@ -71,7 +75,7 @@ public final class ImportCommand extends ClusterCommand {
             "a write of a value above 512 KiB cannot have a guard: import without the guard");
       }
       if (dryRun || hasLargeValue || batches.size() > 1) {
-        batches.forEach(this::check);
+        checkAll(batches);
       }
       if (!dryRun) {
         batches.forEach(this::write);
@@ -88,14 +92,30 @@ public final class ImportCommand extends ClusterCommand {
     return checked.get() > 0 ? "checked " + checked.get() + " keys" : "reading " + Input.name(file);
   }
 
-  /** The cluster also checks the syntax and the permissions of a branch that does not run. */
-  private void check(List<ImportEntry> batch) {
-    List<Json> steps = steps(batch);
-    if (LargeValues.isLarge(batch.get(0))) {
-      steps.get(0).put("value_base64", "");
+  /** Checks change nothing, so they overlap. The failure is that of the first refused batch. */
+  private void checkAll(List<List<ImportEntry>> batches) {
+    Deque<Background<Integer>> open = new ArrayDeque<>();
+    for (List<ImportEntry> batch : batches) {
+      if (checked.get() == 0) { // Alone, the first check creates the client and tries the login.
+        checked.addAndGet(check(batch));
+        continue;
+      }
+      if (open.size() == OPEN_CHECKS_MAX) {
+        checked.addAndGet(open.remove().await());
+      }
+      open.add(new Background<>(() -> check(batch)));
     }
+    open.forEach(check -> checked.addAndGet(check.await()));
+  }
+
+  /**
+   * Returns the number of keys. The cluster also checks the syntax and the permissions of a branch
+   * that does not run. Neither depends on the values, so they stay out of the log.
+   */
+  private int check(List<ImportEntry> batch) {
+    List<Json> steps = batch.stream().map(ImportBatches::stepWithoutValue).toList();
     send(Json.object().put("then", List.of()).put("else", steps));
-    checked.addAndGet(batch.size());
+    return batch.size();
   }
 
   private void write(List<ImportEntry> batch) {
@@ -103,16 +123,12 @@ public final class ImportCommand extends ClusterCommand {
       if (LargeValues.isLarge(batch.get(0))) {
         LargeValues.put(api(), batch.get(0));
       } else {
-        send(Json.object().put("then", steps(batch)));
+        send(Json.object().put("then", batch.stream().map(ImportBatches::step).toList()));
       }
     } catch (LockstepException e) {
       throw Writes.stoppedAfter(written.get(), e);
     }
     written.addAndGet(batch.size());
-  }
-
-  private static List<Json> steps(List<ImportEntry> batch) {
-    return batch.stream().map(ImportBatches::step).toList();
   }
 
   private void send(Json transaction) {

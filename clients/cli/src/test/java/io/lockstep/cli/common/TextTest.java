@@ -6,8 +6,15 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The text for a set of shards. */
 class TextTest {
+  @Test
+  void controlCharacterIsEscapedAtEachPosition() {
+    assertEquals("ab", Text.printable("ab"));
+    assertEquals("\\nab", Text.printable("\nab"));
+    assertEquals("a\\tb", Text.printable("a\tb"));
+    assertEquals("ab\\r", Text.printable("ab\r"));
+  }
+
   @Test
   void consecutiveNumbersBecomeRanges() {
     BitSet numbers = new BitSet();
