@@ -17,8 +17,6 @@ import io.lockstep.cli.agent.RegisterCommand;
 import io.lockstep.cli.agent.SyncCommand;
 import io.lockstep.cli.check.CheckCommand;
 import io.lockstep.cli.common.BaseCommand;
-import io.lockstep.cli.common.CallerBytes;
-import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.data.AddCommand;
 import io.lockstep.cli.data.ChangesCommand;
 import io.lockstep.cli.data.CompactCommand;
@@ -63,15 +61,10 @@ import io.lockstep.cli.run.OnceCommand;
 import io.lockstep.cli.run.SemaphoreCommand;
 import io.lockstep.cli.run.ShardCommand;
 import io.lockstep.cli.zookeeper.ImportZooKeeperCommand;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.TypeConversionException;
 
 /** The table of commands. A run builds only the command that it names, to start quickly. */
 final class Commands {
@@ -219,19 +212,6 @@ final class Commands {
     String summary() {
       return type == null ? groupSummary : type.getAnnotation(Command.class).description()[0];
     }
-
-    /** Builds the parser of a command. */
-    CommandLine build() {
-      return new CommandLine(Objects.requireNonNull(type))
-          .setCommandName("lockstep " + name)
-          .setExpandAtFiles(false)
-          .setCaseInsensitiveEnumValuesAllowed(true)
-          .setUsageHelpWidth(100)
-          .setUsageHelpLongOptionsMaxWidth(30)
-          .registerConverter(Duration.class, Commands::duration)
-          .registerConverter(String.class, Commands::text)
-          .registerConverter(Path.class, CallerBytes::path);
-    }
   }
 
   private static Entry command(String name, Class<? extends BaseCommand> type) {
@@ -262,21 +242,5 @@ final class Commands {
       }
     }
     return entries;
-  }
-
-  private static String text(String argument) {
-    String text = CallerBytes.text(argument);
-    if (text == null) {
-      throw new TypeConversionException("it has bytes that are not UTF-8, so convert it to UTF-8");
-    }
-    return text;
-  }
-
-  private static Duration duration(String text) {
-    try {
-      return Durations.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new TypeConversionException(e.getMessage());
-    }
   }
 }

@@ -77,7 +77,7 @@ final class CompletionCommand extends BaseCommand {
       return "    %s) words='%s' options=--help ;;\n"
           .formatted(entry.name(), String.join(" ", words));
     }
-    CommandSpec spec = entry.build().getCommandSpec();
+    CommandSpec spec = Parser.of(entry).getCommandSpec();
     spec.positionalParameters().forEach(parameter -> words.addAll(values(parameter)));
     List<String> options = new ArrayList<>();
     StringBuilder optionValues = new StringBuilder();

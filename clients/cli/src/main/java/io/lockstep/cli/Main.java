@@ -8,13 +8,13 @@ import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Failures;
 import io.lockstep.cli.common.Invocation;
 import io.lockstep.cli.common.Output;
+import io.lockstep.cli.common.PlainArguments;
 import io.lockstep.client.LockstepException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
-import picocli.CommandLine;
-import picocli.CommandLine.ParameterException;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of {@code lockstep} that talk to a cluster. */
 public final class Main {
@@ -23,14 +23,18 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    NetworkProperties.apply();
-    skipUnusedPicocliFeatures();
-    excludeProcessorWaitFromTimeouts(arguments);
+    setProperties(arguments);
     System.exit(run(Invocation.ofProcess(), CallerBytes.arguments(arguments)));
   }
 
+  static void setProperties(String... arguments) {
+    NetworkProperties.apply();
+    skipUnusedPicocliFeatures();
+    excludeProcessorWaitFromTimeouts(arguments);
+  }
+
   /** Picocli would load the classes of java.time and java.sql for converters that nothing uses. */
-  static void skipUnusedPicocliFeatures() {
+  private static void skipUnusedPicocliFeatures() {
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     System.setProperty("picocli.disable.closures", "true");
   }
@@ -93,20 +97,18 @@ public final class Main {
       }
       return print(invocation, Help.ofGroup(entry));
     }
-    CommandLine parser = entry.build();
-    try {
-      if (help || parser.parseArgs(rest.toArray(new String[0])).isUsageHelpRequested()) {
-        // The parser also reads a word such as -hello as the option -h.
-        if (!help && !rest.contains("-h") && !rest.contains("--help")) {
-          throw UsageErrors.noOption(entry, parser, "");
-        }
-        return print(invocation, Help.ofCommand(entry, parser));
-      }
-    } catch (ParameterException e) {
-      throw UsageErrors.of(entry, rest, e);
+    BaseCommand command = help ? null : read(entry, entry.type(), rest);
+    if (command == null) {
+      return print(invocation, Help.ofCommand(entry, Parser.of(entry)));
     }
-    BaseCommand command = parser.getCommand();
     return command.execute(invocation, rest);
+  }
+
+  /** Returns the command with its arguments, or null if they ask for its help. */
+  private static @Nullable BaseCommand read(
+      Entry entry, Class<? extends BaseCommand> type, List<String> arguments) {
+    BaseCommand plain = PlainArguments.read(type, arguments);
+    return plain != null ? plain : Parser.read(entry, arguments);
   }
 
   private static int print(Invocation invocation, String text) {

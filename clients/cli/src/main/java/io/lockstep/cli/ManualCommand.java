@@ -73,7 +73,7 @@ final class ManualCommand extends BaseCommand {
   }
 
   private void command(Entry entry) {
-    CommandLine parser = entry.build();
+    CommandLine parser = Parser.of(entry);
     CommandSpec spec = parser.getCommandSpec();
     output().line(".SS " + escape(Help.synopsis(parser)));
     Help.lines(spec.usageMessage().description()).forEach(this::text);

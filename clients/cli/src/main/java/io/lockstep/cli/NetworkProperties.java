@@ -13,13 +13,17 @@ import java.util.regex.Pattern;
  */
 final class NetworkProperties {
   private static final String VARIABLE = "LOCKSTEP_CALLER_JAVA_OPTIONS";
-  private static final Pattern OPTION = Pattern.compile("(?:[^\\s'\"]++|'[^']*+'|\"[^\"]*+\")++");
-  private static final Pattern QUOTED = Pattern.compile("'([^']*)'|\"([^\"]*)\"");
-  private static final Pattern PROPERTY =
-      Pattern.compile(
-          "-D((?:javax?\\.net\\.|java\\.security\\.properties|jdk\\.(?:tls|net|security)\\."
-              + "|(?:com\\.)?sun\\.(?:net|security)\\.|https?\\.|socks)[^=]*)=?(.*)",
-          Pattern.DOTALL);
+
+  /** Only a JVM that has options to read compiles these. */
+  private static final class Syntax {
+    static final Pattern OPTION = Pattern.compile("(?:[^\\s'\"]++|'[^']*+'|\"[^\"]*+\")++");
+    static final Pattern QUOTED = Pattern.compile("'([^']*)'|\"([^\"]*)\"");
+    static final Pattern PROPERTY =
+        Pattern.compile(
+            "-D((?:javax?\\.net\\.|java\\.security\\.properties|jdk\\.(?:tls|net|security)\\."
+                + "|(?:com\\.)?sun\\.(?:net|security)\\.|https?\\.|socks)[^=]*)=?(.*)",
+            Pattern.DOTALL);
+  }
 
   private NetworkProperties() {}
 
@@ -34,8 +38,9 @@ final class NetworkProperties {
   /** Splits the options as the JVM does. A later option replaces an earlier one. */
   static Map<String, String> parse(String options) {
     Map<String, String> properties = new HashMap<>();
-    for (Matcher option = OPTION.matcher(options); option.find(); ) {
-      Matcher property = PROPERTY.matcher(QUOTED.matcher(option.group()).replaceAll("$1$2"));
+    for (Matcher option = Syntax.OPTION.matcher(options); option.find(); ) {
+      Matcher property =
+          Syntax.PROPERTY.matcher(Syntax.QUOTED.matcher(option.group()).replaceAll("$1$2"));
       if (property.matches()) {
         properties.put(property.group(1), property.group(2));
       }

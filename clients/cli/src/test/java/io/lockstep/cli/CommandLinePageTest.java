@@ -41,7 +41,7 @@ class CommandLinePageTest {
     page.append(table(Help.commonOptions())).append("\n## Commands\n");
     for (Entry entry : Commands.TABLE) {
       if (entry.type() != null) {
-        CommandLine parser = entry.build();
+        CommandLine parser = Parser.of(entry);
         CommandSpec spec = parser.getCommandSpec();
         page.append("\n### `lockstep " + entry.name() + "`\n\n`" + Help.synopsis(parser) + "`\n\n");
         Help.lines(spec.usageMessage().description())

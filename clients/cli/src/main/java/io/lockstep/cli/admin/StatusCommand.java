@@ -4,6 +4,7 @@ import io.lockstep.cli.common.Color;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.PlainArguments;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
@@ -28,7 +29,12 @@ import picocli.CommandLine.Command;
       "The first node that responds gives its view. The exit status is 69 if it knows no leader,"
           + " and 1 if the endpoints belong to more than one cluster."
     })
-public final class StatusCommand extends AdminCommand {
+public final class StatusCommand extends AdminCommand implements PlainArguments.Receiver {
+  @Override
+  public boolean setOperands(List<String> operands) {
+    return operands.isEmpty();
+  }
+
   @Override
   protected int run() {
     Json cluster;

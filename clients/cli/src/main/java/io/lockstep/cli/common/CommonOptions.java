@@ -4,6 +4,7 @@ import io.lockstep.client.Lockstep;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -69,6 +70,30 @@ public final class CommonOptions {
       order = 906,
       description = "table (default) or json.")
   Format format = Format.TABLE;
+
+  /** Sets an option for {@link PlainArguments}. Returns false if picocli must read it. */
+  boolean set(String name, String value) {
+    if (!CallerBytes.isAscii(value)) {
+      return false;
+    }
+    try {
+      switch (name) {
+        case "--endpoints" -> endpoints = value;
+        case "--socket" -> socket = CallerBytes.path(value);
+        case "--certs" -> certs = CallerBytes.path(value);
+        case "--auth-token-file" -> tokenFile = CallerBytes.path(value);
+        case "--timeout" -> timeout = Durations.parse(value);
+        case "--client-config" -> configFile = CallerBytes.path(value);
+        case "--output" -> format = Format.valueOf(value.toUpperCase(Locale.ROOT));
+        default -> {
+          return false;
+        }
+      }
+      return true;
+    } catch (IllegalArgumentException invalid) {
+      return false;
+    }
+  }
 
   Lockstep.Builder settings(Invocation invocation) {
     SettingsFile file = SettingsFile.find(configFile, invocation);

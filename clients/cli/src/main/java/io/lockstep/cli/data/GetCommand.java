@@ -2,8 +2,10 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.PlainArguments;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.KeyValue;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -15,9 +17,18 @@ import picocli.CommandLine.Mixin;
           + " control characters as escapes, and a value that is not UTF-8 in hexadecimal, and then"
           + " the time and author. With -o json the result also has the revisions and the lease."
     })
-public final class GetCommand extends ClusterCommand {
+public final class GetCommand extends ClusterCommand implements PlainArguments.Receiver {
   @Mixin final KeyArgument key = new KeyArgument();
   @Mixin final ReadOptions state = new ReadOptions();
+
+  @Override
+  public boolean setOperands(List<String> operands) {
+    if (operands.size() != 1) {
+      return false;
+    }
+    key.key = operands.get(0);
+    return true;
+  }
 
   @Override
   protected int run() {

@@ -14,8 +14,12 @@ import java.util.function.Function;
 /** Writes keys in the JSON of the HTTP API. */
 final class KeyOutput {
   static final String TEXT = "text/plain; charset=utf-8";
-  private static final DateTimeFormatter UTC_MILLIS =
-      new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
+  /** Only a command that prints a time loads the formatters. */
+  private static final class Utc {
+    static final DateTimeFormatter MILLIS =
+        new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+  }
 
   private KeyOutput() {}
 
@@ -32,7 +36,7 @@ final class KeyOutput {
         .put("mod_revision", item.modRevision())
         .put("version", item.version())
         .put("lease", item.lease().orElse(null))
-        .put("time", item.stamp().map(stamp -> UTC_MILLIS.format(stamp.time())).orElse(null))
+        .put("time", item.stamp().map(stamp -> Utc.MILLIS.format(stamp.time())).orElse(null))
         .put("author", item.stamp().flatMap(Stamp::author).orElse(null));
   }
 

@@ -4,6 +4,7 @@ import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.PlainArguments;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.PutOption;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = "Write a key.",
     footer = "Example: lockstep kv put app/config --content-type application/json < config.json")
-public final class PutCommand extends ClusterCommand {
+public final class PutCommand extends ClusterCommand implements PlainArguments.Receiver {
   @Mixin final KeyArgument key = new KeyArgument();
 
   @Parameters(
@@ -61,6 +62,16 @@ public final class PutCommand extends ClusterCommand {
   @Nullable Long ifRevision;
 
   @Mixin final GuardOptions guards = new GuardOptions();
+
+  @Override
+  public boolean setOperands(List<String> operands) {
+    if (operands.isEmpty() || operands.size() > 2) {
+      return false;
+    }
+    key.key = operands.get(0);
+    value = operands.size() == 2 ? operands.get(1) : value;
+    return true;
+  }
 
   @Override
   protected int run() throws IOException {
