@@ -13,6 +13,13 @@ import java.util.Base64;
 public final class JsonWriter {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
   private static final int KEPT_BYTES_MAX = 1 << 20;
+  private static final int DELETE = 0x7f;
+
+  /** Repeats a byte eight times if it is multiplied by that byte. */
+  private static final long EACH_BYTE = 0x0101010101010101L;
+
+  /** Room for the fields behind a large value, so that they do not double the array. */
+  private static final int SPARE_BYTES = 1 << 10;
 
   private byte[] array;
   private int size;
@@ -111,15 +118,9 @@ public final class JsonWriter {
   public JsonWriter utf8(Bytes text) {
     writeSeparator();
     put((byte) '"');
-    int length = text.length();
-    reserve(length + 16);
-    for (int i = 0; i < length; i++) {
-      byte b = text.at(i);
-      if (b < 0) {
-        put(b);
-      } else {
-        writeEscaped(b);
-      }
+    reserve(text.length());
+    for (Bytes piece : text.pieces()) {
+      writePiece(piece);
     }
     put((byte) '"');
     comma = true;
@@ -234,8 +235,42 @@ public final class JsonWriter {
     }
   }
 
+  /** Copies the words of eight bytes that need no escape, and writes the others byte by byte. */
+  private void writePiece(Bytes piece) {
+    int length = piece.length();
+    for (int at = 0; at < length; ) {
+      int end = at;
+      while (end <= length - Long.BYTES && isPlain(piece.longAt(end))) {
+        end += Long.BYTES;
+      }
+      if (end > at) {
+        reserve(end - at);
+        piece.copyTo(at, array, size, end - at);
+        size += end - at;
+      }
+      at = Math.min(length, end + Long.BYTES);
+      for (int i = end; i < at; i++) {
+        writeEscaped(piece.at(i));
+      }
+    }
+  }
+
+  private static boolean isPlain(long word) {
+    long escaped =
+        below(word, ' ')
+            | below(word ^ EACH_BYTE * '"', 1)
+            | below(word ^ EACH_BYTE * '\\', 1)
+            | below(word ^ EACH_BYTE * DELETE, 1);
+    return escaped == 0;
+  }
+
+  /** Is 0 unless a byte of the word is less than {@code limit}, which is at most 128. */
+  private static long below(long word, int limit) {
+    return (word - EACH_BYTE * limit) & ~word & EACH_BYTE << 7;
+  }
+
   private void writeEscaped(byte b) {
-    if (b >= 0x20 && b != '"' && b != '\\' && b != 0x7f) {
+    if (b < 0 || b >= ' ' && b != '"' && b != '\\' && b != DELETE) {
       put(b);
       return;
     }
@@ -320,7 +355,11 @@ public final class JsonWriter {
 
   private void reserve(int more) {
     if (array.length - size < more) {
-      array = Arrays.copyOf(array, Math.max(array.length * 2, Math.addExact(size, more)));
+      int needed = Math.addExact(size, more);
+      array =
+          Arrays.copyOf(
+              array,
+              needed > array.length * 2 ? Math.addExact(needed, SPARE_BYTES) : array.length * 2);
     }
   }
 }

@@ -4,23 +4,48 @@ import io.lockstep.raft.bytes.Bytes;
 
 /** Checks whether bytes are UTF-8 text (RFC 3629: in the shortest form, without surrogates). */
 public final class Utf8 {
+  private static final long HIGH_BITS = 0x8080808080808080L;
+
+  /** The range of a continuation byte. Some lead bytes narrow it for the first one. */
+  private static final int TAIL_MIN = 0x80;
+
+  private static final int TAIL_MAX = 0xbf;
+
   private Utf8() {}
 
-  /** Whether {@code bytes} are valid UTF-8. */
+  /** Whether {@code bytes} are valid UTF-8. A character may span two of their pieces. */
   public static boolean valid(Bytes bytes) {
-    int length = bytes.length();
-    int i = 0;
-    while (i < length) {
-      int lead = bytes.at(i);
-      int tailBytes = lead >= 0 ? 0 : continuationBytes(lead & 0xff);
-      if (tailBytes < 0
-          || i + tailBytes >= length
-          || tailBytes > 0 && !hasValidTail(bytes, i, tailBytes)) {
-        return false;
+    int tailBytes = 0;
+    int lead = 0;
+    for (Bytes piece : bytes.pieces()) {
+      int length = piece.length();
+      for (int at = 0; at < length; ) {
+        int next = piece.at(at++) & 0xff;
+        if (tailBytes > 0) {
+          tailBytes = mayFollow(lead, next) ? tailBytes - 1 : -1;
+          lead = 0;
+        } else if (next < TAIL_MIN) {
+          at = skipAsciiWords(piece, at);
+        } else {
+          tailBytes = continuationBytes(next);
+          lead = next;
+        }
+        if (tailBytes < 0) {
+          return false;
+        }
       }
-      i += tailBytes + 1;
     }
-    return true;
+    return tailBytes == 0;
+  }
+
+  /** Skips the words of eight bytes that are all ASCII. */
+  private static int skipAsciiWords(Bytes piece, int from) {
+    int last = piece.length() - Long.BYTES;
+    int at = from;
+    while (at <= last && (piece.longAt(at) & HIGH_BITS) == 0) {
+      at += Long.BYTES;
+    }
+    return at;
   }
 
   /** Whether {@code text} can be encoded in UTF-8: every surrogate in it is part of a pair. */
@@ -57,19 +82,10 @@ public final class Utf8 {
     return lead >= 0xf0 && lead <= 0xf4 ? 3 : -1;
   }
 
-  private static boolean hasValidTail(Bytes bytes, int at, int tailBytes) {
-    int lead = bytes.at(at) & 0xff;
-    int second = bytes.at(at + 1) & 0xff;
-    int least = lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
-    int most = lead == 0xed ? 0x9f : lead == 0xf4 ? 0x8f : 0xbf;
-    if (second < least || second > most) {
-      return false;
-    }
-    for (int i = 2; i <= tailBytes; i++) {
-      if ((bytes.at(at + i) & 0xc0) != 0x80) {
-        return false;
-      }
-    }
-    return true;
+  /** Checks a continuation byte. {@code lead} is the byte before it, or 0 for a later one. */
+  private static boolean mayFollow(int lead, int next) {
+    int least = lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : TAIL_MIN;
+    int most = lead == 0xed ? 0x9f : lead == 0xf4 ? 0x8f : TAIL_MAX;
+    return next >= least && next <= most;
   }
 }

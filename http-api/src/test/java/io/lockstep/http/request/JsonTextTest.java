@@ -1,7 +1,9 @@
 package io.lockstep.http.request;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +74,47 @@ class JsonTextTest {
               : Base64.getUrlDecoder().decode(node.get("key_b64").asText());
       assertEquals(value, Bytes.wrap(key), "seed " + seed);
     }
+  }
+
+  @Test
+  void eachCharacterAtEachPlaceOfAWordIsEscapedAsInAString() {
+    for (char character = 0; character < 0x200; character++) {
+      for (int place = 0; place < 3 * Long.BYTES; place++) {
+        String text = "a".repeat(place) + character + "b".repeat(2 * Long.BYTES);
+        assertEquals(
+            new JsonWriter(0).value(text).toString(),
+            new JsonWriter(0).utf8(Bytes.utf8(text)).toString());
+      }
+    }
+  }
+
+  @Test
+  void sequencesAroundTheEndOfAPageAreCheckedAndWritten() {
+    byte[] filler = "x".repeat(300 << 10).getBytes(StandardCharsets.UTF_8);
+    int pageBytes = Bytes.wrap(filler).paged().pieces().getFirst().length();
+    String valid = "22 0a c3a9 e282ac e0a080 ed9fbf f09f9880 f0908080 f48fbfbf";
+    String invalid = "80 ff c3 c0af e282 e09fbf eda080 f09f98 f08fbfbf f4908080 c3a9a9";
+    for (String hex : (valid + " " + invalid).split(" ", -1)) {
+      byte[] sequence = HexFormat.of().parseHex(hex);
+      for (int at = pageBytes - Long.BYTES - 1; at <= pageBytes + 1; at++) {
+        byte[] bytes = filler.clone();
+        System.arraycopy(sequence, 0, bytes, at, sequence.length);
+        Bytes paged = Bytes.wrap(bytes).paged();
+        assertEquals(decodable(bytes), Utf8.valid(paged), hex + " at " + at);
+        if (decodable(bytes)) {
+          assertArrayEquals(
+              new JsonWriter(0).value(paged.utf8()).toArray(),
+              new JsonWriter(0).utf8(paged).toArray());
+        }
+      }
+    }
+  }
+
+  @Test
+  void fieldsBehindALargeValueDoNotGrowTheArray() {
+    JsonWriter json = new JsonWriter(0).begin().content(Bytes.utf8("x".repeat(512 << 10)));
+    byte[] array = json.array();
+    assertSame(array, json.field("author", "a".repeat(100)).end().array());
   }
 
   private static boolean decodable(byte[] bytes) {
