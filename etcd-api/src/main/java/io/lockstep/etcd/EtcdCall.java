@@ -9,6 +9,7 @@ import io.lockstep.http.resource.AnswerTask;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.server.AuditRecord;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.ReadTask;
 import io.lockstep.http.server.RequestAccess;
 import io.lockstep.http.server.RequestIdentity;
 import io.lockstep.http.server.RequestMemory;
@@ -359,6 +360,20 @@ public final class EtcdCall {
             exchange, new Consistency.Linearizable(), (x, view) -> run(() -> reader.accept(view)));
   }
 
+  /**
+   * Begins a linearizable read without any check. {@code then} gets null if the state is current.
+   */
+  void confirm(Consumer<@Nullable RequestRefusal> then) {
+    ReadTask task =
+        new ReadTask(exchange) {
+          @Override
+          protected void answered(@Nullable RequestRefusal refusal) {
+            exchange().runFairly(() -> EtcdCall.this.run(() -> then.accept(refusal)));
+          }
+        };
+    coordinator().read(deadlineNanos(), task);
+  }
+
   /** Runs a step of this request if the client has the permission {@code need}. */
   void whenAllowed(Need need, Runnable step) {
     exchange.access().whenAllowed(need, () -> run(step));
@@ -393,6 +408,13 @@ public final class EtcdCall {
   void submitEvenIfDisconnected(Transaction transaction, ResultHandler<TxnDone> handler) {
     Command command = new Command.Txn(transaction, List.of());
     submit(new Write<>(command, TxnDone.class, handler, this::refuse, true));
+  }
+
+  /** Submits a transaction that has already passed the checks of its quota and permissions. */
+  void submitAllowed(Command.Txn command, ResultHandler<TxnDone> handler) {
+    send(
+        new Write<>(
+            command, TxnDone.class, handler, this::refuse, /* evenIfDisconnected= */ false));
   }
 
   /** A command, and the code that gets its result. */

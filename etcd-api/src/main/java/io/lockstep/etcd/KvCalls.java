@@ -88,6 +88,9 @@ final class KvCalls {
               call.offLoop(
                   () -> view.read(txn.transaction()),
                   result -> answer(call, txn, view.revision(), result)));
+    } else if (LinearizableTxn.accepts(request)) {
+      LinearizableTxn.serve(
+          call, txn.transaction(), (revision, done) -> answer(call, txn, revision, done));
     } else {
       call.submit(txn.transaction(), (revision, done) -> answer(call, txn, revision, done));
     }

@@ -195,9 +195,19 @@ public final class KvView {
     return state.quotaToUndo(revision, keyBytes, historyBytes, knownMillis());
   }
 
-  /** See {@link ReadOnlyTransactions#run}. */
+  /** See {@link ReadOnlyTransactions#run(State, Transaction)}. */
   public Result read(Transaction transaction) {
     return ReadOnlyTransactions.run(state, transaction);
+  }
+
+  /** See {@link ReadOnlyTransactions#run(State, Transaction, long)}. */
+  public Result read(Transaction transaction, long unitsMax) {
+    return ReadOnlyTransactions.run(state, transaction, unitsMax);
+  }
+
+  /** Whether the deadline of a lease in this state may have passed. */
+  public boolean mayHaveOverdueLease() {
+    return latestMillis > state.leases().firstDeadlineMillis();
   }
 
   /** See {@link Removals#hasTarget}. */

@@ -18,8 +18,15 @@ public final class ReadOnlyTransactions {
    * log, so it can take long. Any thread may call this.
    */
   public static Result run(State state, Transaction transaction) {
+    return run(state, transaction, RULES.requestUnitsMax());
+  }
+
+  /**
+   * As {@link #run(State, Transaction)}, with a smaller budget in the units of {@link WorkMeter}.
+   */
+  public static Result run(State state, Transaction transaction, long unitsMax) {
     Draft draft = new Draft(state, RULES, state.appliedIndex() + 1, 0, state.clusterTimeMillis());
-    draft.meter.limit(RULES.requestUnitsMax());
+    draft.meter.limit(unitsMax);
     try {
       return Transactions.run(draft, new Command.Txn(transaction, List.of()));
     } catch (WorkMeter.BudgetExceeded e) {
