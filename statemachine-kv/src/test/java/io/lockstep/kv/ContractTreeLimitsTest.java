@@ -82,14 +82,14 @@ class ContractTreeLimitsTest {
       client.apply(times(TreeLimits.STEPS_MAX, newNode("/q/n-", Create.PERSISTENT_SEQUENTIAL)));
     }
     Tree tree = cluster.view().tree();
-    List<String> names = new ArrayList<>(tree.children("/q", null, 1_000));
+    List<String> names = new ArrayList<>(ChildNames.page(tree, "/q", null, 1_000));
     for (int i = 1; i < 100; i++) {
-      names.addAll(tree.children("/q", names.getLast(), 1_000));
+      names.addAll(ChildNames.page(tree, "/q", names.getLast(), 1_000));
     }
 
     assertEquals(100_000, names.stream().distinct().count());
     assertEquals("n-0000099999", names.getLast());
-    assertEquals(List.of(), tree.children("/q", names.getLast(), 1_000));
+    assertEquals(List.of(), ChildNames.page(tree, "/q", names.getLast(), 1_000));
     assertEquals(100_000, tree.countBelow("/q"));
   }
 

@@ -280,7 +280,7 @@ class ContractTreeTest {
     assertEquals(
         new WriteOutcome.Refused(cluster.revision() - 1, 1, TreeError.QUOTA_EXCEEDED),
         outcomes.getFirst());
-    assertEquals(List.of("a", "e", "zookeeper"), tree().children("/", null, 9));
+    assertEquals(List.of("a", "e", "zookeeper"), ChildNames.page(tree(), "/", null, 9));
     assertInstanceOf(TreeResult.Connected.class, cluster.apply(TestSession.OPEN));
     assertEquals(new Result.Done(), client.resume(TestSession.TIMEOUT).close());
   }

@@ -62,11 +62,7 @@ public final class ByteWriter {
 
   /** Writes the length as a varint, then the bytes. */
   public ByteWriter bytes(Bytes value) {
-    varint(value.length());
-    reserve(value.length());
-    value.copyTo(array, size);
-    size += value.length();
-    return this;
+    return varint(value.length()).raw(value, 0, value.length());
   }
 
   /** Writes the length in bytes as a varint, then the text as UTF-8. */
@@ -80,6 +76,14 @@ public final class ByteWriter {
   public ByteWriter raw(byte[] source, int from, int length) {
     reserve(length);
     System.arraycopy(source, from, array, size, length);
+    size += length;
+    return this;
+  }
+
+  /** Writes a part of {@code source} without a length prefix. */
+  public ByteWriter raw(Bytes source, int from, int length) {
+    reserve(length);
+    source.copyTo(from, array, size, length);
     size += length;
     return this;
   }

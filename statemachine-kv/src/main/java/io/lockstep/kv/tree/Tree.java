@@ -8,14 +8,10 @@ import io.lockstep.kv.map.Surcharge;
 import io.lockstep.kv.tree.Znode.Children;
 import io.lockstep.kv.tree.Znode.Lifetime;
 import io.lockstep.raft.bytes.Bytes;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All nodes and sessions. Immutable. A read takes any text as a path, and costs O(log n) unless it
- * returns a page.
- */
+/** All nodes and sessions. Immutable. A read takes any text as a path, and costs O(log n). */
 public final class Tree {
   /** A tree without even a root, to which a snapshot adds its nodes. */
   static final Tree BLANK =
@@ -95,26 +91,6 @@ public final class Tree {
   /** The node with this path, whoever asks; null if there is none. */
   public @Nullable Znode node(String path) {
     return ZnodePaths.isTooLong(path) ? null : nodes.get(ZnodePaths.keyOf(path));
-  }
-
-  /**
-   * A page of the names of a node's children, in the order of their bytes.
-   *
-   * @param after the last name of the previous page; null for the first page
-   * @param limit a page with fewer names is the last
-   */
-  public List<String> children(String path, @Nullable String after, int limit) {
-    String range = withFinalSlash(path) + '\0';
-    Bytes prefix = Bytes.utf8(range);
-    MapCursor<Bytes, Znode> keys =
-        nodes.cursor(after == null ? prefix : Bytes.utf8(range + after + '\0'));
-    List<String> page = new ArrayList<>();
-    for (Bytes key = keys.nextKey();
-        key != null && page.size() < limit && key.startsWith(prefix);
-        key = keys.nextKey()) {
-      page.add(key.slice(prefix.length(), key.length()).utf8());
-    }
-    return page;
   }
 
   /** The number of all nodes below a node. */

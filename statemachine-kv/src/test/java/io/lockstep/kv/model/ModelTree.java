@@ -2,6 +2,7 @@ package io.lockstep.kv.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.kv.ChildNames;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Command.EditNodes;
@@ -558,7 +559,7 @@ final class ModelTree {
     for (String path : nodes.keySet()) {
       assertEquals(znode(path), tree.node(path), path);
       assertEquals(stat(path), tree.node(path).stat(), path);
-      assertEquals(children(path), tree.children(path, null, Integer.MAX_VALUE), path);
+      assertEquals(children(path), ChildNames.page(tree, path, null, Integer.MAX_VALUE), path);
       assertEquals(below(path).size(), tree.countBelow(path), path);
       bytes += Bytes.utf8(path).length() + stat(path).dataLength();
     }

@@ -7,6 +7,7 @@ import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.tree.Acl;
+import io.lockstep.kv.tree.ChildCursor;
 import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.tree.Znode;
@@ -23,7 +24,6 @@ import io.lockstep.zookeeper.wire.WatchKind;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the reply to a read from one state, in steps. It changes nothing. */
@@ -35,27 +35,28 @@ final class ReadReply {
   private static final int STEP_BYTES = 256 << 10;
   private static final int PAGE_NAMES = 64;
 
-  /** Returns the names after one name, or the first names for null. */
+  /** Writes the next page of a list, and returns whether another one may follow. */
   private interface Pages {
-    List<String> after(@Nullable String name);
+    boolean writeNext();
   }
 
-  final KvView view;
+  final ReadState state;
+  private final KvView view;
   private final SessionAccess access;
   private final FrameWriter out = new FrameWriter();
   private Iterator<ReadNode> steps = Collections.emptyIterator();
   private Runnable afterSteps = () -> {};
   private @Nullable Pages pages;
   private Runnable afterPages = () -> {};
-  private Predicate<String> shown = _ -> true;
-  private @Nullable String lastName;
-  private int names;
+  private @Nullable String lastEphemeral;
+  private int ephemerals;
   private int work;
   private int error = ErrorCodes.OK;
   private @Nullable String refusedPath;
 
-  ReadReply(KvView view, ClientRequest.Read read, SessionAccess access, Session session) {
-    this.view = view;
+  ReadReply(ReadState state, ClientRequest.Read read, SessionAccess access, Session session) {
+    this.state = state;
+    this.view = state.view();
     this.access = access;
     switch (read) {
       case ReadNode node -> error = write(node, false);
@@ -67,8 +68,7 @@ final class ReadReply {
       }
       case ClientRequest.GetEphemerals(String prefix) -> {
         String start = prefix.isBlank() || prefix.trim().equals(ZnodePaths.ROOT) ? "" : prefix;
-        shown = path -> access.in(view).roleAllows(TreeAccess.Action.EXISTS, path);
-        list(after -> session.ephemerals(start, after, PAGE_NAMES), () -> out.prepend(names));
+        list(() -> writeEphemerals(session, start), () -> out.prepend(ephemerals));
       }
       case ClientRequest.Sync(String path) -> out.text(path);
       case ClientRequest.WhoAmI _ -> {
@@ -87,7 +87,7 @@ final class ReadReply {
       return null;
     }
     boolean watches =
-        switch (access.read(view, read)) {
+        switch (access.read(view, read, view.tree().node(read.path()))) {
           case Tree.Found _ -> true;
           case Tree.Refused(TreeError refusal) ->
               refusal == TreeError.NO_NODE && read.operation() == OpCode.EXISTS;
@@ -141,8 +141,8 @@ final class ReadReply {
 
   List<Bytes> frame(int xid) {
     return error == ErrorCodes.OK
-        ? out.reply(xid, view.revision())
-        : Replies.status(xid, view.revision(), error);
+        ? out.reply(xid, state.revision())
+        : Replies.status(xid, state.revision(), error);
   }
 
   /** Returns the error, and then has written nothing. */
@@ -151,9 +151,9 @@ final class ReadReply {
     if (isInvalid(read)) {
       return TreeError.BAD_ARGUMENTS.code();
     }
-    Znode present = view.tree().node(read.path());
+    Znode present = state.nodes().get(read.path());
     work += access.cost(read.path(), present == null ? Acl.OPEN : present.acl());
-    return switch (access.read(view, read)) {
+    return switch (access.read(view, read, present)) {
       case Tree.Refused(TreeError refusal) -> refusal.code();
       case Tree.Found(Znode node) -> {
         if (isStep) {
@@ -167,19 +167,12 @@ final class ReadReply {
 
   private void write(ReadNode read, Znode node) {
     Tree tree = view.tree();
-    Pages children = after -> tree.children(read.path(), after, PAGE_NAMES);
     switch (read.operation()) {
       case GET_DATA -> out.data(node.data()).stat(node.stat());
       case GET_ACL -> out.acl(access.in(view).entriesOf(read.path(), node.acl())).stat(node.stat());
       case GET_ALL_CHILDREN_NUMBER -> out.number(tree.countBelow(read.path()));
-      case GET_CHILDREN -> {
-        out.number(node.children().count());
-        list(children, () -> {});
-      }
-      case GET_CHILDREN2 -> {
-        out.number(node.children().count());
-        list(children, () -> out.stat(node.stat()));
-      }
+      case GET_CHILDREN -> listChildren(read.path(), node, () -> {});
+      case GET_CHILDREN2 -> listChildren(read.path(), node, () -> out.stat(node.stat()));
       default -> out.stat(node.stat());
     }
   }
@@ -189,29 +182,50 @@ final class ReadReply {
         || (read.operation() == OpCode.EXISTS && read.path().indexOf('\0') >= 0);
   }
 
+  private void listChildren(String path, Znode node, Runnable after) {
+    out.number(node.children().count());
+    ChildCursor children = new ChildCursor(view.tree(), path, null);
+    list(() -> writeChildren(children), after);
+  }
+
   private void list(Pages all, Runnable after) {
     pages = all;
     afterPages = after;
-    lastName = null;
   }
 
   private void writePage(Pages all) {
-    List<String> page = all.after(lastName);
-    for (String name : page) {
-      if (shown.test(name)) {
-        out.text(name);
-        names++;
-      } else {
-        work += name.length() / 64;
-      }
-    }
-    work += 4 + page.size();
-    if (page.size() == PAGE_NAMES) {
-      lastName = page.getLast();
-    } else {
+    work += 4;
+    if (!all.writeNext()) {
       pages = null;
       afterPages.run();
     }
+  }
+
+  /** Copies each name from its key, which has it in UTF-8. */
+  private boolean writeChildren(ChildCursor children) {
+    for (int i = 0; i < PAGE_NAMES; i++, work++) {
+      Bytes key = children.nextKey();
+      if (key == null) {
+        return false;
+      }
+      out.textFrom(key, children.nameOffset());
+    }
+    return true;
+  }
+
+  private boolean writeEphemerals(Session session, String start) {
+    List<String> page = session.ephemerals(start, lastEphemeral, PAGE_NAMES);
+    for (String path : page) {
+      if (access.in(view).roleAllows(TreeAccess.Action.EXISTS, path)) {
+        out.text(path);
+        ephemerals++;
+      } else {
+        work += path.length() / 64;
+      }
+      lastEphemeral = path;
+    }
+    work += page.size();
+    return page.size() == PAGE_NAMES;
   }
 
   private static String userOf(Identity identity) {

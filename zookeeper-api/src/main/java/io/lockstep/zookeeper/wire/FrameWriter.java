@@ -2,30 +2,22 @@ package io.lockstep.zookeeper.wire;
 
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Stat;
+import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.jute.BinaryOutputArchive;
-import org.apache.jute.Record;
-import org.apache.zookeeper.proto.MultiHeader;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a frame for a client as a list of pieces, so that large data is not copied. */
 public final class FrameWriter {
   private static final int PIECE_BYTES = 16 << 10;
 
-  private interface Field {
-    void write() throws IOException;
-  }
+  /** The type in the header of a step without an effect, and of the end of the steps. */
+  private static final int NO_TYPE = -1;
 
   private final List<Bytes> pieces = new ArrayList<>();
-  private final ByteArrayOutputStream open = new ByteArrayOutputStream(128);
-  private final BinaryOutputArchive archive = BinaryOutputArchive.getArchive(open);
+  private final ByteWriter open = new ByteWriter(128);
   private long piecesBytes;
 
   /** The number of bytes so far. */
@@ -33,16 +25,24 @@ public final class FrameWriter {
     return piecesBytes + open.size();
   }
 
-  public FrameWriter add(Record record) {
-    return write(() -> record.serialize(archive, "reply"));
-  }
-
   public FrameWriter number(int value) {
-    return write(() -> archive.writeInt(value, "number"));
+    if (open.size() >= PIECE_BYTES) {
+      closePiece();
+    }
+    open.i32(value);
+    return this;
   }
 
   public FrameWriter text(String text) {
-    return write(() -> archive.writeBuffer(text.getBytes(StandardCharsets.UTF_8), "text"));
+    return textFrom(Bytes.utf8(text), 0);
+  }
+
+  /** Writes the rest of {@code utf8} as a text. */
+  public FrameWriter textFrom(Bytes utf8, int from) {
+    int length = utf8.length() - from;
+    number(length);
+    open.raw(utf8, from, length);
+    return this;
   }
 
   public FrameWriter data(@Nullable Bytes data) {
@@ -55,19 +55,11 @@ public final class FrameWriter {
   }
 
   public FrameWriter stat(Stat stat) {
-    return add(
-        new org.apache.zookeeper.data.Stat(
-            stat.czxid(),
-            stat.mzxid(),
-            stat.ctime(),
-            stat.mtime(),
-            stat.version(),
-            stat.cversion(),
-            stat.aversion(),
-            stat.ephemeralOwner(),
-            stat.dataLength(),
-            stat.numChildren(),
-            stat.pzxid()));
+    open.i64(stat.czxid()).i64(stat.mzxid()).i64(stat.ctime()).i64(stat.mtime());
+    open.i32(stat.version()).i32(stat.cversion()).i32(stat.aversion());
+    open.i64(stat.ephemeralOwner()).i32(stat.dataLength());
+    open.i32(stat.numChildren()).i64(stat.pzxid());
+    return this;
   }
 
   public FrameWriter acl(List<AclEntry> entries) {
@@ -79,17 +71,17 @@ public final class FrameWriter {
 
   /** Begins the result of a step that has succeeded. */
   public FrameWriter step(OpCode operation) {
-    return add(new MultiHeader(operation.code(), false, ErrorCodes.OK));
+    return stepHeader(operation.code(), /* isEnd= */ false, ErrorCodes.OK);
   }
 
   /** The whole result of a step that has had no effect. */
   public FrameWriter failedStep(int error) {
-    return add(new MultiHeader(-1, false, error)).number(error);
+    return stepHeader(NO_TYPE, /* isEnd= */ false, error).number(error);
   }
 
   /** Follows the last step. */
   public FrameWriter endOfSteps() {
-    return add(new MultiHeader(-1, true, -1));
+    return stepHeader(NO_TYPE, /* isEnd= */ true, NO_TYPE);
   }
 
   /** Puts a number before all that was written, such as the length of a list. */
@@ -105,21 +97,15 @@ public final class FrameWriter {
     return pieces;
   }
 
-  private FrameWriter write(Field field) {
-    try {
-      field.write();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    if (open.size() >= PIECE_BYTES) {
-      closePiece();
-    }
+  private FrameWriter stepHeader(int type, boolean isEnd, int error) {
+    number(type);
+    open.bool(isEnd).i32(error);
     return this;
   }
 
   private void closePiece() {
-    addPiece(Bytes.wrap(open.toByteArray()));
-    open.reset();
+    addPiece(open.toBytes());
+    open.clear();
   }
 
   private void addPiece(Bytes piece) {
