@@ -73,7 +73,19 @@ class LinearizableTxnTest {
     assertEquals("2", http.get("/v1/kv/a?raw").text());
   }
 
-  /** The timers of this leader are slow, so only an entry ends the lease. */
+  /** Only the node's estimate of the cluster time moves, so the lease stays in the state. */
+  @Test
+  void logDecidesWhileALeaseMayBeOverdue() throws IOException {
+    http.post("/v3/lease/grant", json("{'TTL':300,'ID':1}"));
+    node.clock.advance(Duration.ofMinutes(10).toMillis());
+    int calls = 50;
+    long index = node.coordinator.view().appliedIndex();
+    for (int i = 0; i < calls; i++) {
+      assertEquals(200, http.post(TXN, ONE_GET).status());
+    }
+    assertTrue(node.coordinator.view().appliedIndex() - index >= calls - 1);
+  }
+
   @Test
   void keyOfAnOverdueLeaseIsGone() throws IOException {
     Duration step = Duration.ofMinutes(10);

@@ -28,8 +28,9 @@ final class PastNodes {
   record Version(String path, long revision, @Nullable Znode node) {}
 
   /**
-   * The {@code pzxid} of each wanted path at an earlier revision; 0 for a missing node. No event
-   * has the {@code pzxid} that it has replaced, so the search begins there.
+   * The earlier state at which a search begins, because no event has the pzxid that it replaces.
+   *
+   * @param pzxids of each wanted path; 0 for a missing node
    */
   record Start(long revision, Map<String, Long> pzxids) {}
 
