@@ -21,7 +21,8 @@ final class IdProblems {
           Problem.of(
               ProblemCode.SEQUENCE_WAITING,
               ("after a restore, this sequence cannot leap within its maximum %s: run 'lockstep id"
-                      + " set NAME --next ID' with the next unused id of your database, at least %s")
+                      + " set NAME --next ID' with the next unused id of your database, at least"
+                      + " %s")
                   .formatted(max, backupNext));
       case Failure.SequenceBound beyond ->
           Problem.of(ProblemCode.SEQUENCE_BOUND, adviceFor(beyond).formatted(beyond.bound()));

@@ -201,14 +201,10 @@ public final class TreeAccess {
    * not learn which nodes exist outside its roles.
    */
   public Tree.Lookup read(Tree tree, Action action, String path) {
-    return check(tree.node(path), action, path);
-  }
-
-  /** As {@link #read}, for the node that has this path; null if there is none. */
-  public Tree.Lookup check(@Nullable Znode node, Action action, String path) {
     if (!roleAllows(action, path)) {
       return new Tree.Refused(TreeError.NO_AUTH);
     }
+    Znode node = tree.node(path);
     if (node == null) {
       return new Tree.Refused(TreeError.NO_NODE);
     }

@@ -219,7 +219,7 @@ public record Znode(
     return with(fewer, fewer.count == 0 ? lifetime.afterLastChild(now) : lifetime);
   }
 
-  public Znode with(Children newChildren, Lifetime newLifetime) {
+  private Znode with(Children newChildren, Lifetime newLifetime) {
     return new Znode(key, czxid, ctime, content, acl, aversion, newChildren, newLifetime);
   }
 

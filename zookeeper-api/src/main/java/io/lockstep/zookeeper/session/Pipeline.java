@@ -21,6 +21,7 @@ import io.lockstep.zookeeper.wire.ErrorCodes;
 import io.lockstep.zookeeper.wire.FrameWriter;
 import io.lockstep.zookeeper.wire.Packet;
 import io.lockstep.zookeeper.wire.Replies;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -59,6 +60,9 @@ final class Pipeline {
 
   /** The reads up to this number are checked for the audit log. */
   private long reported;
+
+  /** The number of writes in {@link #batch}. */
+  private int batchWrites;
 
   private long sequence;
   private @Nullable WriteBatch batch;
@@ -105,12 +109,10 @@ final class Pipeline {
   void close() {
     if (batch != null) {
       batch.cancel();
-      for (Waiting unanswered : queue) {
-        Packet packet = unanswered.packet();
-        if (unanswered.number() <= batch.lastWrite
-            && packet.request() instanceof ClientRequest.Write) {
-          audit.outcomeUnknown(packet.operation(), stepsOf(packet));
-        }
+      Iterator<Waiting> unanswered = queue.iterator();
+      for (int i = 0; i < batchWrites; i++) {
+        Packet packet = unanswered.next().packet();
+        audit.outcomeUnknown(packet.operation(), stepsOf(packet));
       }
     }
     longRead = null;
@@ -151,19 +153,16 @@ final class Pipeline {
     }
     return switch (first.packet().request()) {
       case ClientRequest.Write _ -> {
-        List<Waiting> requests =
-            WriteBatch.firstRequests(queue, this::admits, this::requestsWithReads);
-        yield submit(entryOf(WriteBatch.writesOf(requests)), requests);
+        List<TreeWrite> writes = WriteBatch.firstWrites(queue, this::admits);
+        batchWrites = writes.size();
+        yield submit(writes);
       }
       case ClientRequest.Close _ -> {
         closesSession = true;
-        yield submit(new Command.CloseSession(session.session(), session.connection()), List.of());
+        yield submit(new Command.CloseSession(session.session(), session.connection()));
       }
       case ClientRequest.Read read ->
-          withState(
-              first,
-              WatchRequests.asksForWatch(read),
-              view -> beginRead(first, read, ReadState.of(view)));
+          withState(first, WatchRequests.asksForWatch(read), view -> beginRead(first, read, view));
       case ClientRequest.AddWatch watch ->
           withState(
               first, true, view -> answerAddWatch(first, view, watchRequests.add(watch, view)));
@@ -179,7 +178,7 @@ final class Pipeline {
               first,
               login,
               action -> withState(first, false, action),
-              () -> submit(entryOf(List.of(TreeWrite.of())), List.of()));
+              () -> submit(List.of(TreeWrite.of())));
       case ClientRequest.Unsupported(int code) -> responder.refuse(first, code);
       case ClientRequest.Ping _ -> throw new IllegalStateException("a ping waits in no queue");
     };
@@ -192,22 +191,18 @@ final class Pipeline {
     return request.number() <= admitted;
   }
 
-  /**
-   * The search for the nodes of passed reads begins at the present state, so that must be recent.
-   */
-  private int requestsWithReads() {
-    return isRecent() && !shared.coordinator.isLoading() && !shared.coordinator.isBehind()
-        ? PassedReads.requestsMax(queue, shared.coordinator.view())
-        : 0;
+  private boolean submit(List<TreeWrite> writes) {
+    return submit(
+        new Command.WriteTree(
+            session.session(),
+            session.connection(),
+            ++sequence,
+            access.identities.forLog(),
+            writes));
   }
 
-  private Command entryOf(List<TreeWrite> writes) {
-    return new Command.WriteTree(
-        session.session(), session.connection(), ++sequence, access.identities.forLog(), writes);
-  }
-
-  private boolean submit(Command command, List<Waiting> requests) {
-    batch = new WriteBatch(shared, connection, requests, queue.arrived());
+  private boolean submit(Command command) {
+    batch = new WriteBatch(shared, connection, queue.arrived());
     batch.submit(command, session.timeoutMillis());
     return false;
   }
@@ -221,13 +216,8 @@ final class Pipeline {
         && !shared.feed.hasPassed(applied.index())) {
       return awaitFeed(applied.index());
     }
-    if (applied.result() instanceof TreeResult.Written(List<WriteOutcome> outcomes)
-        && submitted.reads.areOpen(outcomes)) {
-      return submitted.reads.areFound()
-          ? answerInTurn(submitted, first, outcomes)
-          : searchNodes(submitted.reads, applied.index(), outcomes);
-    }
     batch = null;
+    batchWrites = 0;
     if (applied.index() >= floorIndex) {
       floorIndex = applied.index();
       confirmed = submitted.arrived;
@@ -237,7 +227,7 @@ final class Pipeline {
       if (first.packet().request() instanceof ClientRequest.Login) {
         logins.sessionTaken(first, outcomes.getFirst());
       } else {
-        submitted.notTaken(outcomes).forEach(this::answerWrite);
+        outcomes.forEach(this::answerWrite);
       }
       outbox.releaseEvents();
     } else if (applied.result() instanceof Failure.QuotaReached reached) {
@@ -252,38 +242,6 @@ final class Pipeline {
       connection.close("is disconnected: " + Refusals.of(applied.result()));
     }
     return true;
-  }
-
-  private boolean searchNodes(PassedReads reads, long index, List<WriteOutcome> outcomes) {
-    KvView view = shared.coordinator.view();
-    if (closesIfUnreadable()) {
-      return false;
-    }
-    if (view.appliedIndex() < index) {
-      return awaitFeed(index);
-    }
-    if (!reads.canSearch(view)) {
-      connection.close("is disconnected: the history no longer has the nodes for its reads");
-      return false;
-    }
-    reads.search(view, outcomes);
-    connection.wake();
-    return false;
-  }
-
-  /** Answers one request of an entry that has open reads. */
-  private boolean answerInTurn(WriteBatch submitted, Waiting first, List<WriteOutcome> outcomes) {
-    if (!(first.packet().request() instanceof ClientRequest.Read read)) {
-      answerWrite(submitted.takeNext(outcomes));
-      return true;
-    }
-    ReadState state = submitted.reads.first(shared.coordinator.view());
-    boolean isAnswered =
-        !outbox.isBacklogged() && passesChecks(first, state) && beginRead(first, read, state);
-    if (isAnswered) {
-      submitted.reads.removeFirst();
-    }
-    return isAnswered;
   }
 
   /** An earlier attempt may have ended the session. */
@@ -316,7 +274,12 @@ final class Pipeline {
 
   /** Passes a state to {@code action} as soon as there is one that is recent enough. */
   private boolean withState(Waiting first, boolean changesWatches, Predicate<KvView> action) {
-    if (closesIfUnreadable()) {
+    if (shared.coordinator.isLoading()) {
+      connection.close("is disconnected: " + RecoveryProblem.LOADING);
+      return false;
+    }
+    if (shared.coordinator.isBehind()) {
+      connection.close("is disconnected: " + RecoveryProblem.BEHIND);
       return false;
     }
     if (first.number() > confirmed && !isLocal(first.packet().request())) {
@@ -330,35 +293,16 @@ final class Pipeline {
       return awaitFeed(floorIndex);
     }
     floorIndex = view.appliedIndex();
-    return passesChecks(first, ReadState.of(view)) && action.test(view);
-  }
-
-  private boolean closesIfUnreadable() {
-    boolean isLoading = shared.coordinator.isLoading();
-    if (!isLoading && !shared.coordinator.isBehind()) {
-      return false;
-    }
-    connection.close(
-        "is disconnected: " + (isLoading ? RecoveryProblem.LOADING : RecoveryProblem.BEHIND));
-    return true;
-  }
-
-  /** Closes the connection if it may not read a state. Reports a missing right to the audit log. */
-  private boolean passesChecks(Waiting first, ReadState state) {
-    String refusal = refusal(state.view());
+    String refusal = refusal(view);
     if (refusal != null) {
       connection.close("is disconnected: " + refusal);
       return false;
     }
     if (first.number() > reported) {
       reported = first.number();
-      access.report(state, first.packet(), audit);
+      access.report(view, first.packet(), audit);
     }
-    return true;
-  }
-
-  private boolean isRecent() {
-    return shared.coordinator.mayServe() && shared.coordinator.local().within(STALE_MILLIS_MAX);
+    return action.test(view);
   }
 
   /**
@@ -367,7 +311,8 @@ final class Pipeline {
    */
   private boolean isLocal(ClientRequest request) {
     return shared.parts.access().rules().localReads()
-        && isRecent()
+        && shared.coordinator.mayServe()
+        && shared.coordinator.local().within(STALE_MILLIS_MAX)
         && !(request instanceof ClientRequest.Sync || request instanceof ClientRequest.Login);
   }
 
@@ -413,11 +358,10 @@ final class Pipeline {
     return false;
   }
 
-  private boolean beginRead(Waiting first, ClientRequest.Read read, ReadState state) {
-    KvView view = state.view();
+  private boolean beginRead(Waiting first, ClientRequest.Read read, KvView view) {
     ReadReply reply =
         new ReadReply(
-            state, read, connection.access, view.tree().sessions().require(session.session()));
+            view, read, connection.access, view.tree().sessions().require(session.session()));
     boolean isComplete = reply.step();
     if (isComplete
         ? reply.isLarge() && !outbox.takesLargeReply()
@@ -438,7 +382,7 @@ final class Pipeline {
     }
     if (isComplete) {
       reply.report(audit);
-      return responder.answer(state.revision(), reply.frame(first.packet().xid()));
+      return responder.answer(view.revision(), reply.frame(first.packet().xid()));
     }
     longRead = reply;
     outbox.holdEventsAfter(view.revision());
@@ -456,7 +400,7 @@ final class Pipeline {
       }
       longRead = null;
       reply.report(audit);
-      responder.answer(reply.state.revision(), reply.frame(first.packet().xid()));
+      responder.answer(reply.view.revision(), reply.frame(first.packet().xid()));
       outbox.releaseEvents();
     }
     connection.wake();

@@ -40,8 +40,7 @@ final class ReadReply {
     boolean writeNext();
   }
 
-  final ReadState state;
-  private final KvView view;
+  final KvView view;
   private final SessionAccess access;
   private final FrameWriter out = new FrameWriter();
   private Iterator<ReadNode> steps = Collections.emptyIterator();
@@ -54,9 +53,8 @@ final class ReadReply {
   private int error = ErrorCodes.OK;
   private @Nullable String refusedPath;
 
-  ReadReply(ReadState state, ClientRequest.Read read, SessionAccess access, Session session) {
-    this.state = state;
-    this.view = state.view();
+  ReadReply(KvView view, ClientRequest.Read read, SessionAccess access, Session session) {
+    this.view = view;
     this.access = access;
     switch (read) {
       case ReadNode node -> error = write(node, false);
@@ -87,7 +85,7 @@ final class ReadReply {
       return null;
     }
     boolean watches =
-        switch (access.read(view, read, view.tree().node(read.path()))) {
+        switch (access.read(view, read)) {
           case Tree.Found _ -> true;
           case Tree.Refused(TreeError refusal) ->
               refusal == TreeError.NO_NODE && read.operation() == OpCode.EXISTS;
@@ -141,8 +139,8 @@ final class ReadReply {
 
   List<Bytes> frame(int xid) {
     return error == ErrorCodes.OK
-        ? out.reply(xid, state.revision())
-        : Replies.status(xid, state.revision(), error);
+        ? out.reply(xid, view.revision())
+        : Replies.status(xid, view.revision(), error);
   }
 
   /** Returns the error, and then has written nothing. */
@@ -151,9 +149,9 @@ final class ReadReply {
     if (isInvalid(read)) {
       return TreeError.BAD_ARGUMENTS.code();
     }
-    Znode present = state.nodes().get(read.path());
+    Znode present = view.tree().node(read.path());
     work += access.cost(read.path(), present == null ? Acl.OPEN : present.acl());
-    return switch (access.read(view, read, present)) {
+    return switch (access.read(view, read)) {
       case Tree.Refused(TreeError refusal) -> refusal.code();
       case Tree.Found(Znode node) -> {
         if (isStep) {

@@ -14,7 +14,6 @@ import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.Tree;
-import io.lockstep.kv.tree.Znode;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 import io.lockstep.zookeeper.access.AuditTrail;
@@ -91,12 +90,12 @@ final class SessionAccess {
         || scheme.equals(Identity.X509) && peer.certificate() instanceof ClientIdentity.Known;
   }
 
-  /** The node at the path of a read, if the client may read it with this operation. */
-  Tree.Lookup read(KvView view, ReadNode read, @Nullable Znode node) {
+  /** The node, if the client may read it with this operation. */
+  Tree.Lookup read(KvView view, ReadNode read) {
     TreeAccess access = in(view);
     return read.operation() != OpCode.GET_ALL_CHILDREN_NUMBER
             || access.roleCoversSubtree(Verb.READ, read.path())
-        ? access.check(node, actionOf(read), read.path())
+        ? access.read(view.tree(), actionOf(read), read.path())
         : NO_AUTH;
   }
 
@@ -110,14 +109,13 @@ final class SessionAccess {
   }
 
   /** Reports a request that does not write, if the client lacks a right for it. */
-  void report(ReadState state, Packet packet, AuditTrail audit) {
-    KvView view = state.view();
+  void report(KvView view, Packet packet, AuditTrail audit) {
     Need missing = user.mode(view) == AuthMode.OFF ? null : missing(in(view), packet.request());
     if (missing != null) {
       audit.readLacks(view, packet.operation(), missing);
     } else if (audit.isOn()
         && packet.request() instanceof ReadNode read
-        && read(view, read, state.nodes().get(read.path())).equals(NO_AUTH)) {
+        && read(view, read).equals(NO_AUTH)) {
       audit.readRefused(view, packet.operation(), actionOf(read).need(read.path()));
     }
   }

@@ -8,18 +8,13 @@ import io.lockstep.kv.command.TreeResult;
 import io.lockstep.kv.command.TreeWrite;
 import io.lockstep.kv.command.WriteOutcome;
 import io.lockstep.service.RequestRefusal;
-import io.lockstep.zookeeper.session.RequestQueue.Waiting;
 import io.lockstep.zookeeper.wire.ClientRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The writes of a connection in one log entry, and the reads between them, from its submission to
- * its replies.
- */
+/** Consecutive writes of a connection in one log entry, from its submission to its replies. */
 final class WriteBatch implements Submitter.Listener {
   /** A batch takes no further write beyond this size, so it fits into an entry. */
   private static final int FRAME_BYTES_MAX = 256 << 10;
@@ -27,74 +22,33 @@ final class WriteBatch implements Submitter.Listener {
   /** The number of the last request that had arrived when the batch was submitted. */
   final long arrived;
 
-  /** The number of the last request of the batch; 0 if its command is not for a client's writes. */
-  final long lastWrite;
-
-  final PassedReads reads;
   private final LoopSessions shared;
   private final ClientConnection connection;
   private Submitter.@Nullable Call call;
   private @Nullable AppliedResult applied;
-  private int outcomesTaken;
 
-  WriteBatch(
-      LoopSessions shared, ClientConnection connection, List<Waiting> requests, long arrived) {
+  WriteBatch(LoopSessions shared, ClientConnection connection, long arrived) {
     this.shared = shared;
     this.connection = connection;
     this.arrived = arrived;
-    lastWrite = requests.isEmpty() ? 0 : requests.getLast().number();
-    reads = new PassedReads(requests, shared.coordinator.view());
   }
 
-  /**
-   * The requests at the start of a queue that one entry can serve. The first and the last are
-   * writes.
-   *
-   * @param requestsWithReads their greatest number if reads are among them
-   */
-  static List<Waiting> firstRequests(
-      RequestQueue queue, Predicate<Waiting> admits, IntSupplier requestsWithReads) {
-    List<Waiting> requests = new ArrayList<>();
-    int requestsMax = Integer.MAX_VALUE;
-    int end = 0;
-    int writes = 0;
+  /** The writes at the start of a queue that one entry can hold. */
+  static List<TreeWrite> firstWrites(RequestQueue queue, Predicate<RequestQueue.Waiting> admits) {
+    List<TreeWrite> writes = new ArrayList<>();
     long bytes = 0;
-    for (Waiting next : queue) {
-      boolean isWrite = next.packet().request() instanceof ClientRequest.Write;
-      if (!isWrite && requestsMax == Integer.MAX_VALUE) {
-        requestsMax = requestsWithReads.getAsInt();
-      }
+    for (RequestQueue.Waiting next : queue) {
       bytes += next.frameBytes();
-      boolean fits = writes == 0 || (bytes <= FRAME_BYTES_MAX && writes < TreeLimits.WRITES_MAX);
-      if (!fits || requests.size() >= requestsMax || !admits.test(next)) {
+      boolean fits =
+          writes.isEmpty() || (bytes <= FRAME_BYTES_MAX && writes.size() < TreeLimits.WRITES_MAX);
+      if (!fits
+          || !(next.packet().request() instanceof ClientRequest.Write write)
+          || !admits.test(next)) {
         break;
       }
-      requests.add(next);
-      if (isWrite) {
-        writes++;
-        end = requests.size();
-      }
-    }
-    return requests.subList(0, end);
-  }
-
-  static List<TreeWrite> writesOf(List<Waiting> requests) {
-    List<TreeWrite> writes = new ArrayList<>(requests.size());
-    for (Waiting next : requests) {
-      if (next.packet().request() instanceof ClientRequest.Write write) {
-        writes.add(write.write());
-      }
+      writes.add(write.write());
     }
     return writes;
-  }
-
-  /** The outcome of the first write without a reply. */
-  WriteOutcome takeNext(List<WriteOutcome> outcomes) {
-    return outcomes.get(outcomesTaken++);
-  }
-
-  List<WriteOutcome> notTaken(List<WriteOutcome> outcomes) {
-    return outcomes.subList(outcomesTaken, outcomes.size());
   }
 
   void submit(Command command, int timeoutMillis) {

@@ -170,19 +170,11 @@ class SessionRulesTest {
 
   @Test
   void stopAnswersTheSubmittedWriteAndBeginsNoOther() {
-    client.send(newNode("/a", 0), read(OpCode.GET_CHILDREN, "/a", false), newNode("/b", 0));
+    client.send(newNode("/a", 0), read(OpCode.EXISTS, "/a", false), newNode("/b", 0));
     loop.sessions.stop();
     client.awaitClosed();
     assertEquals(List.of("reply 1"), client.summaries(client.frames.size()));
     assertNull(node.coordinator.view().tree().node("/b"));
     assertTrue(loop.sessions.isEmpty());
-  }
-
-  @Test
-  void stopAnswersTheReadsBetweenTheWritesOfTheSubmittedEntry() {
-    client.send(newNode("/a", 0), read(OpCode.EXISTS, "/a", false), newNode("/b", 0));
-    loop.sessions.stop();
-    client.awaitClosed();
-    assertEquals(List.of("reply 1", "reply 2", "reply 3"), client.summaries(client.frames.size()));
   }
 }
