@@ -20,11 +20,11 @@ import picocli.CommandLine.Spec;
             + " a command.",
     subcommands = {
       CompareCommand.class,
+      SweepCommand.class,
       RemoteCommand.class,
       RegionsCommand.class,
       FleetCommand.class,
       GrpcCommand.class,
-      LibrariesCommand.class,
       JobsCommand.class,
       ExpiryCommand.class,
       IdsCommand.class,

@@ -137,13 +137,14 @@ final class ClusterOptions {
   }
 
   private PythonLibraries python(List<Work> rows) {
-    if (rows.stream().noneMatch(Work.PYTHON::contains)) {
-      return PythonLibraries.NONE;
-    }
+    return rows.stream().anyMatch(Work.PYTHON::contains) ? python() : PythonLibraries.NONE;
+  }
+
+  PythonLibraries python() {
     return PythonLibraries.find(
         python == null ? PythonLibraries.USUAL_PROGRAMS : List.of(python),
-        OWN_CHECKOUT.resolve("benchmarks/src/main/python/lock_cycles.py"),
-        home.resolve("clients/python/src"),
+        OWN_CHECKOUT.resolve("benchmarks/src/main/python/libraries.py"),
+        home,
         this::print);
   }
 

@@ -23,24 +23,10 @@ import picocli.CommandLine.Option;
 final class CompareCommand implements Callable<Integer> {
   @Mixin private ClusterOptions options = new ClusterOptions();
   @Mixin private OtherProducts others = new OtherProducts();
+  @Mixin private TurnOptions turns = new TurnOptions();
 
   @Option(names = "--quick", description = "only some rows, with fewer turns and keys")
   private boolean quick;
-
-  @Option(names = "--turns", converter = Positive.class, description = "for each work (default: 4)")
-  private @Nullable Integer turns;
-
-  @Option(
-      names = "--seconds",
-      converter = Positive.class,
-      description = "for each turn (default: 1)")
-  private @Nullable Integer seconds;
-
-  @Option(
-      names = "--rounds",
-      converter = Positive.class,
-      description = "of starts, failovers, restarts and expiries (default: 2)")
-  private @Nullable Integer rounds;
 
   @Option(
       names = "--keys",
@@ -68,12 +54,12 @@ final class CompareCommand implements Callable<Integer> {
   }
 
   Effort effort() {
-    Effort preset = quick ? Effort.QUICK : Effort.FULL;
+    Effort preset = turns.applyTo(quick ? Effort.QUICK : Effort.FULL);
     return new Effort(
         options.warmupOr(preset.warmup()),
-        requireNonNullElse(turns, preset.turns()),
-        requireNonNullElse(seconds, preset.seconds()),
-        requireNonNullElse(rounds, preset.rounds()),
+        preset.turns(),
+        preset.seconds(),
+        preset.rounds(),
         Math.max(ClusterClient.KEYS, requireNonNullElse(keys, preset.keys())),
         requireNonNullElse(leases, preset.leases()));
   }

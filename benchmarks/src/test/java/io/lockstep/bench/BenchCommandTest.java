@@ -27,11 +27,11 @@ class BenchCommandTest {
     for (String name :
         List.of(
             "compare",
+            "sweep",
             "remote",
             "regions",
             "fleet",
             "grpc",
-            "libraries",
             "jobs",
             "expiry",
             "ids",

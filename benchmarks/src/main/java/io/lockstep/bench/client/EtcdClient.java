@@ -148,7 +148,7 @@ public final class EtcdClient implements ClusterClient {
     calls.close();
   }
 
-  private static String base64(String text) {
+  public static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
   }
 }

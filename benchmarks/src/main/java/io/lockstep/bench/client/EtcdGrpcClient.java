@@ -8,6 +8,8 @@ import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
 import io.etcd.jetcd.api.lock.LockRequest;
 import io.etcd.jetcd.api.lock.LockResponse;
 import io.etcd.jetcd.api.lock.UnlockRequest;
@@ -67,6 +69,19 @@ public final class EtcdGrpcClient {
                 body.length() > value.length
                     ? Future.succeededFuture()
                     : Future.failedFuture(new IOException("the response has no value")));
+  }
+
+  /** Reads random keys in one transaction, and fails unless each has a value. */
+  public Future<Void> getInTransaction(int keys) {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int i = 0; i < keys; i++) {
+      txn.addSuccessBuilder().getRequestRangeBuilder().setKey(key());
+    }
+    return call("/etcdserverpb.KV/Txn", txn.build())
+        .map(body -> parse(TxnResponse.parser(), body).getResponsesList().stream())
+        .map(gets -> gets.mapToInt(get -> get.getResponseRange().getKvsCount()).sum())
+        .expecting(found -> found == keys)
+        .mapEmpty();
   }
 
   /** Acquires a lock, waits for it if necessary, and releases it. */

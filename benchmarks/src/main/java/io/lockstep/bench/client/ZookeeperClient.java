@@ -143,6 +143,18 @@ public final class ZookeeperClient implements ClusterClient {
     return read(key());
   }
 
+  /** Lists the children of the root, and fails unless there are at least {@code count}. */
+  public Future<Void> listChildren(int count) {
+    Promise<Void> done = Promise.promise();
+    zookeeper.getChildren(
+        "/",
+        false,
+        (code, ignored, context, names) ->
+            end(done, names != null && names.size() < count ? Code.NONODE.intValue() : code),
+        null);
+    return done.future();
+  }
+
   private Future<Void> read(String path) {
     Promise<Void> done = Promise.promise();
     zookeeper.getData(path, false, (code, ignored, context, data, stat) -> end(done, code), null);

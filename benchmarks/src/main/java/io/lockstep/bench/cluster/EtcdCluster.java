@@ -46,7 +46,7 @@ public final class EtcdCluster implements Cluster {
   /**
    * The other members send Raft's messages to this URL, and also the requests that they forward.
    */
-  private String peerUrl(int node) {
+  public String peerUrl(int node) {
     return "http://127.0.0.1:" + (relayed ? Cluster.relayPort(peerPort(node)) : peerPort(node));
   }
 
@@ -95,6 +95,7 @@ public final class EtcdCluster implements Cluster {
     return Commands.run(program, "--version").getFirst().replace("etcd Version: ", "");
   }
 
+  /** A node beyond the first {@link #nodes} joins. Add it as a member first. */
   @Override
   public List<String> command(int node, Path directory) {
     String client = "http://127.0.0.1:" + clientPort(node);
@@ -112,8 +113,10 @@ public final class EtcdCluster implements Cluster {
         "http://127.0.0.1:" + peerPort(node),
         "--initial-advertise-peer-urls",
         peerUrl(node),
+        "--initial-cluster-state",
+        node < nodes ? "new" : "existing",
         "--initial-cluster",
-        IntStream.range(0, nodes)
+        IntStream.range(0, Math.max(nodes, node + 1))
             .mapToObj(member -> "n" + (member + 1) + "=" + peerUrl(member))
             .collect(Collectors.joining(",")));
   }

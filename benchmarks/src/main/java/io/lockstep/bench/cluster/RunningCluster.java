@@ -68,7 +68,13 @@ public final class RunningCluster implements AutoCloseable {
 
   /** Starts the nodes in a new folder below {@code data}, and waits until they are ready. */
   public static RunningCluster start(Cluster cluster, Path data) throws IOException {
-    RunningCluster running = create(cluster, data);
+    return start(cluster, cluster::command, data);
+  }
+
+  /** As {@link #start(Cluster, Path)}, with other commands for the nodes. */
+  public static RunningCluster start(Cluster cluster, NodeProcesses.Launcher launcher, Path data)
+      throws IOException {
+    RunningCluster running = create(cluster, launcher, data);
     try {
       running.restart();
       return running;
@@ -227,6 +233,13 @@ public final class RunningCluster implements AutoCloseable {
       return measure(new Plan<>(all, operation, 0, warmupSeconds, seconds));
     }
 
+    /** Creates the keys with the numbers from {@code first} up to {@code end}, exclusive. */
+    public void fill(int first, int end) {
+      int[] next = {first};
+      await(
+          () -> Future.all(all.stream().map(one -> RunningCluster.fill(one, next, end)).toList()));
+    }
+
     @Override
     public void close() {
       await(
@@ -258,10 +271,10 @@ public final class RunningCluster implements AutoCloseable {
     fill(first, end, FILLED_VALUE_BYTES);
   }
 
-  private void fill(int first, int end, int valueBytes) {
-    int[] next = {first};
+  /** As {@link #fill(int, int)}, with values of this size. */
+  public void fill(int first, int end, int valueBytes) {
     try (Clients clients = connect(FILLING_CLIENTS, valueBytes, allNodes())) {
-      await(() -> Future.all(clients.all.stream().map(one -> fill(one, next, end)).toList()));
+      clients.fill(first, end);
     }
   }
 

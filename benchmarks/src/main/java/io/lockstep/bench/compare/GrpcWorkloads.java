@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The workloads over etcd's gRPC API. */
-record GrpcWorkloads(RunningCluster running) implements Workloads {
+public record GrpcWorkloads(RunningCluster running) implements Workloads {
   static String column(Cluster cluster) {
     return cluster.product() + ", gRPC";
   }
@@ -41,7 +41,8 @@ record GrpcWorkloads(RunningCluster running) implements Workloads {
     };
   }
 
-  private Workload clients(int count, Function<EtcdGrpcClient, Future<Void>> operation) {
+  /** Each client repeats the operation as fast as it can. */
+  public Workload clients(int count, Function<EtcdGrpcClient, Future<Void>> operation) {
     HttpClientAgent http =
         running.await(() -> Future.succeededFuture(EtcdGrpcClient.connections(running.vertx)));
     List<Integer> ports = running.cluster.clientPorts();
@@ -58,6 +59,6 @@ record GrpcWorkloads(RunningCluster running) implements Workloads {
     Runnable disconnect = () -> running.await(http::close);
     return count == 1
         ? oneAtATime(clients, operation, disconnect)
-        : closedLoop(clients, operation, disconnect);
+        : Workload.closedLoop(running, clients, operation, disconnect);
   }
 }

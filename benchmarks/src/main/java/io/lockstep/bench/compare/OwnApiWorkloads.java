@@ -62,12 +62,12 @@ record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implement
     Clients clients = running.connect(Math.max(count, running.cluster.nodes()));
     return count == 1
         ? oneAtATime(clients.all, operation, clients::close)
-        : closedLoop(clients.all, operation, clients::close);
+        : Workload.closedLoop(running, clients.all, operation, clients::close);
   }
 
   private Workload largePuts() {
     Clients clients = running.connect(64, LARGE_VALUE_BYTES, running.allNodes());
-    return closedLoop(clients.all, ClusterClient::put, clients::close);
+    return Workload.closedLoop(running, clients.all, ClusterClient::put, clients::close);
   }
 
   private @Nullable Workload renewals(Function<ClusterClient, Future<Void>> request, int leases) {
@@ -77,7 +77,7 @@ record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implement
     Clients clients = running.connect(64);
     // The first request of a client creates its leases.
     running.await(() -> Future.all(clients.all.stream().map(request).toList()));
-    return closedLoop(clients.all, request, clients::close).inBulksOf(leases);
+    return Workload.closedLoop(running, clients.all, request, clients::close).inBulksOf(leases);
   }
 
   private Workload fixedRate() {

@@ -1,42 +1,33 @@
 package io.lockstep.bench.compare;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
-
 import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.cluster.Commands;
 import io.lockstep.bench.cluster.LockstepCluster;
 import io.lockstep.bench.cluster.LockstepZookeeperCluster;
 import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.cluster.ZookeeperCluster;
-import io.lockstep.bench.load.Measurement;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import org.HdrHistogram.Histogram;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs lock cycles in a Python process, through Lockstep's client or kazoo. */
+/** Starts the script that measures Lockstep's Python clients and kazoo. */
 public final class PythonLibraries {
-  public static final PythonLibraries NONE = new PythonLibraries(List.of(), false);
+  public static final PythonLibraries NONE = new PythonLibraries(List.of(), Path.of(""), false);
 
   /** Debian installs kazoo for its own Python, which need not be the first on the path. */
   public static final List<String> USUAL_PROGRAMS = List.of("python3", "/usr/bin/python3");
 
-  private static final int SECONDS_OVER_MAX = 60;
-
   /** Starts the script; empty if there is no Python. */
   private final List<String> command;
 
+  private final Path home;
   private final boolean hasKazoo;
 
-  private PythonLibraries(List<String> command, boolean hasKazoo) {
+  private PythonLibraries(List<String> command, Path home, boolean hasKazoo) {
+    this.home = home;
     this.command = command;
     this.hasKazoo = hasKazoo;
   }
@@ -44,10 +35,10 @@ public final class PythonLibraries {
   /**
    * Chooses the first program that has kazoo, or else the first, and prints what it has found.
    *
-   * @param client the folder with the package {@code lockstep}
+   * @param home the checkout whose client takes the locks of a comparison
    */
   public static PythonLibraries find(
-      List<String> programs, Path script, Path client, Consumer<String> out) {
+      List<String> programs, Path script, Path home, Consumer<String> out) {
     String program = programs.getFirst();
     String kazoo = null;
     for (String candidate : programs) {
@@ -70,8 +61,7 @@ public final class PythonLibraries {
                 + program
                 + " cannot import it. Install python3-kazoo, or name another program with"
                 + " --python.");
-    return new PythonLibraries(
-        List.of("env", "PYTHONPATH=" + client, program, "-B", script.toString()), kazoo != null);
+    return new PythonLibraries(List.of(program, "-B", script.toString()), home, kazoo != null);
   }
 
   private static @Nullable String evaluate(String program, String code) {
@@ -91,65 +81,19 @@ public final class PythonLibraries {
     if (command.isEmpty() || !(kazoo || cluster instanceof LockstepCluster)) {
       return null;
     }
-    List<String> line = new ArrayList<>(command);
-    line.add(kazoo ? "kazoo" : "lockstep");
-    line.add(cluster.clientPorts().stream().map(port -> "127.0.0.1:" + port).collect(joining(",")));
-    line.addAll(List.of(Integer.toString(threads), Integer.toString(locks)));
-    try {
-      Process python =
-          new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-      return new Workload(seconds -> turn(python, running, seconds), () -> stop(python));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    LibraryProcess python =
+        new LibraryProcess(
+            program(home), kazoo ? "kazoo" : "python", running, cluster.clientPorts());
+    return new Workload(
+        seconds -> python.turn("lock " + threads + " " + locks, seconds), python::close);
   }
 
-  private static Measurement turn(Process python, RunningCluster running, int seconds) {
-    long cpuBefore = running.nodes.cpuMicros();
-    CompletableFuture<Void> inTime = killAfter(python, seconds + SECONDS_OVER_MAX);
-    String line;
-    try {
-      python.outputWriter(UTF_8).append(seconds + "\n").flush();
-      line = python.inputReader(UTF_8).readLine();
-    } catch (IOException ended) {
-      line = null;
+  /** The program of a {@link LibraryProcess} with the client of this checkout. */
+  public List<String> program(Path checkout) {
+    if (command.isEmpty()) {
+      throw new IllegalStateException("there is no Python");
     }
-    inTime.complete(null);
-    if (line == null) {
-      throw new IllegalStateException(
-          "the Python client of " + running.cluster.product() + " failed or did not finish");
-    }
-    Histogram latencies = Measurement.emptyLatencies();
-    Pattern.compile("[0-9]+")
-        .matcher(line)
-        .results()
-        .forEach(micros -> latencies.recordValue(Long.parseLong(micros.group())));
-    return new Measurement(seconds, latencies, 0, running.nodes.cpuMicros() - cpuBefore, 0);
-  }
-
-  /** Lets the client close, so that no session or lease of it expires during a later work. */
-  private static void stop(Process python) {
-    CompletableFuture<Void> inTime = killAfter(python, SECONDS_OVER_MAX);
-    try {
-      python.getOutputStream().close();
-    } catch (IOException ended) {
-      python.destroyForcibly();
-    }
-    python.onExit().join();
-    inTime.complete(null);
-  }
-
-  /** Kills the process unless the result is completed in time. */
-  private static CompletableFuture<Void> killAfter(Process python, int seconds) {
-    CompletableFuture<Void> inTime = new CompletableFuture<>();
-    var _ =
-        inTime
-            .orTimeout(seconds, TimeUnit.SECONDS)
-            .exceptionally(
-                late -> {
-                  python.destroyForcibly();
-                  return null;
-                });
-    return inTime;
+    String path = "PYTHONPATH=" + checkout.resolve("clients/python/src");
+    return Stream.concat(Stream.of("env", path), command.stream()).toList();
   }
 }

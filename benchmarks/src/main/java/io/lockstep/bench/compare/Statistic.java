@@ -4,7 +4,7 @@ import io.lockstep.bench.load.Measurement;
 import java.util.List;
 
 /** How a row summarizes the turns of a work. */
-enum Statistic {
+public enum Statistic {
   RATE,
   CPU,
   MEDIAN,

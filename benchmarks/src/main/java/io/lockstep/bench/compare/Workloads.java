@@ -3,7 +3,6 @@ package io.lockstep.bench.compare;
 import io.lockstep.bench.client.LockLibrary;
 import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.load.BlockingWork;
-import io.lockstep.bench.load.OperationLoop.Plan;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Function;
@@ -32,18 +31,12 @@ interface Workloads {
     return "own-" + System.identityHashCode(client);
   }
 
-  /** Each client repeats the operation as fast as it can. */
-  default <C> Workload closedLoop(
-      List<C> clients, Function<C, Future<Void>> operation, Runnable disconnect) {
-    return new Workload(
-        seconds -> running().measure(new Plan<>(clients, operation, 0, 0, seconds)), disconnect);
-  }
-
   /** Uses the clients in turn, so that the result does not depend on which node is the leader. */
   default <C> Workload oneAtATime(
       List<C> clients, Function<C, Future<Void>> operation, Runnable disconnect) {
     int[] count = {0};
-    return closedLoop(
+    return Workload.closedLoop(
+        running(),
         clients.subList(0, 1),
         ignored -> operation.apply(clients.get(count[0]++ % clients.size())),
         disconnect);
@@ -52,7 +45,8 @@ interface Workloads {
   /** Threads that share the product's Java library, and use {@code locks} different locks. */
   default Workload library(int threads, int locks) {
     LockLibrary library = running().cluster.library();
-    return closedLoop(
+    return Workload.closedLoop(
+        running(),
         IntStream.range(0, threads)
             .mapToObj(i -> library.cycles().of("lock-" + i % locks))
             .toList(),

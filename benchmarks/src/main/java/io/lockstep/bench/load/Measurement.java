@@ -25,6 +25,13 @@ public record Measurement(
     return new Histogram(HIGHEST_MICROS, 3);
   }
 
+  /** The result of operations that ran one after the other, and took these seconds. */
+  public static Measurement ofTimes(List<Double> seconds) {
+    Histogram latencies = emptyLatencies();
+    seconds.forEach(each -> latencies.recordValue(Math.min(HIGHEST_MICROS, (long) (each * 1e6))));
+    return new Measurement(seconds.stream().mapToDouble(each -> each).sum(), latencies, 0, 0, 0);
+  }
+
   /** The result that one run with the operations of all {@code runs} would have. */
   public static Measurement combine(List<Measurement> runs) {
     Histogram latencies = emptyLatencies();
