@@ -14,13 +14,6 @@ public final class EtcdClient implements ClusterClient {
 
   private static final String WATCHED = base64("bench/watched");
 
-  private static final String INCREMENT =
-      """
-      {"compare":[{"key":"%1$s","target":"VERSION","version":%2$s}],
-       "success":[{"request_put":{"key":"%1$s","value":"%3$s"}}],
-       "failure":[{"request_range":{"key":"%1$s"}}]}\
-      """;
-
   private final HttpCalls calls;
   private final RequestGenerator puts;
   private final RequestGenerator gets;
@@ -87,7 +80,13 @@ public final class EtcdClient implements ClusterClient {
    */
   @Override
   public Future<Void> nextId() {
-    String txn = INCREMENT.formatted(base64("bench/ids"), lastId, base64("" + (lastId + 1)));
+    String txn =
+        """
+        {"compare":[{"key":"%1$s","target":"VERSION","version":%2$s}],
+         "success":[{"request_put":{"key":"%1$s","value":"%3$s"}}],
+         "failure":[{"request_range":{"key":"%1$s"}}]}\
+        """
+            .formatted(base64("bench/ids"), lastId, base64("" + (lastId + 1)));
     return calls
         .send("POST", "/v3/kv/txn", txn)
         .map(RawResponse::json)

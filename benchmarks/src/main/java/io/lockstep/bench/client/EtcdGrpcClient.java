@@ -16,6 +16,7 @@ import io.etcd.jetcd.api.lock.UnlockRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdGrpcClient {
   /** A message begins with a flag for compression, and its length. */
   private static final int PREFIX_BYTES = 5;
+
+  /** A large response must not wait for the client to widen its window. */
+  private static final int WINDOW_BYTES = 4 << 20;
 
   private final HttpClientAgent http;
   private final int port;
@@ -50,6 +54,8 @@ public final class EtcdGrpcClient {
     return vertx.createHttpClient(
         new HttpClientOptions()
             .setProtocolVersion(HttpVersion.HTTP_2)
+            .setInitialSettings(new Http2Settings().setInitialWindowSize(WINDOW_BYTES))
+            .setHttp2ConnectionWindowSize(WINDOW_BYTES)
             .setHttp2ClearTextUpgrade(false));
   }
 
@@ -63,7 +69,12 @@ public final class EtcdGrpcClient {
 
   /** Reads a random key. The read is linearizable. */
   public Future<Void> get() {
-    return call("/etcdserverpb.KV/Range", RangeRequest.newBuilder().setKey(key()).build())
+    return get(key());
+  }
+
+  /** Reads a key, and fails unless the response is longer than this client's values. */
+  public Future<Void> get(ByteString key) {
+    return call("/etcdserverpb.KV/Range", RangeRequest.newBuilder().setKey(key).build())
         .compose(
             body ->
                 body.length() > value.length

@@ -55,13 +55,14 @@ final class LibraryRows implements Sweep.Workloads, AutoCloseable {
   }
 
   private long firstChange(RunningCluster running, int changes) {
+    if (firstChanges.isEmpty()) {
+      endProcesses(); // Their leases could end between two changes, and take a revision.
+    }
     return firstChanges.computeIfAbsent(running.cluster.product(), _ -> publish(running, changes));
   }
 
   /** Writes the watched key, once in each revision. Returns the first of these revisions. */
   private long publish(RunningCluster running, int changes) {
-    // The clients of the earlier rows would renew or end their leases in between.
-    endProcesses();
     String value = "x".repeat(setup.sizes().of(Size.VALUE_BYTES));
     long before = Checks.revision(running);
     try (Clients clients = running.connect(PUBLISHERS)) {

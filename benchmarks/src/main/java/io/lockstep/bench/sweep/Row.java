@@ -5,6 +5,7 @@ import static io.lockstep.bench.sweep.Row.Peer.CURATOR;
 import static io.lockstep.bench.sweep.Row.Peer.ETCD;
 import static io.lockstep.bench.sweep.Row.Peer.ETCDCTL;
 import static io.lockstep.bench.sweep.Row.Peer.ETCDUTL;
+import static io.lockstep.bench.sweep.Row.Peer.ETCD_GRPC;
 import static io.lockstep.bench.sweep.Row.Peer.ETCD_TRANSACTIONS;
 import static io.lockstep.bench.sweep.Row.Peer.ZOOKEEPER;
 import static io.lockstep.bench.sweep.Size.BACKUP_KEYS;
@@ -46,7 +47,7 @@ public enum Row {
       OPEN_REQUESTS, ZOOKEEPER),
   ZOOKEEPER_CHILDREN("ZooKeeper's protocol: lists of %,d children per second", CHILDREN, ZOOKEEPER),
   ETCD_TXN("etcd's gRPC: transactions of %,d gets per second, 16 clients", GETS, ETCD),
-  GET_LARGE("HTTP gets of %,d KiB per second, 1 client", GET_KIBIBYTES, ETCD),
+  GET_LARGE("HTTP gets of %,d KiB per second, 1 client", GET_KIBIBYTES, ETCD_GRPC),
   PUT_LARGE("Puts of %,d KiB per second, 64 clients", PUT_KIBIBYTES, ZOOKEEPER),
   KV_EXPORT("`kv export` of %,d keys, ms", FILE_KEYS, ETCDCTL),
   KV_IMPORT("`kv import` of %,d keys, ms", FILE_KEYS, ETCD_TRANSACTIONS),
@@ -61,6 +62,7 @@ public enum Row {
     ZOOKEEPER("ZooKeeper"),
     BARE("bare HTTP"),
     ETCD("etcd"),
+    ETCD_GRPC("etcd, gRPC"),
     ETCD_TRANSACTIONS("etcd, 100 keys in a request"),
     ETCDCTL("etcdctl"),
     ETCDUTL("etcdutl");

@@ -1,9 +1,10 @@
 package io.lockstep.bench.sweep;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.bench.client.ClusterClient;
 import io.lockstep.bench.client.EtcdClient;
+import io.lockstep.bench.client.EtcdGrpcClient;
 import io.lockstep.bench.client.HttpCalls;
-import io.lockstep.bench.client.RawResponse;
 import io.lockstep.bench.client.ZookeeperClient;
 import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.cluster.RunningCluster;
@@ -12,16 +13,17 @@ import io.lockstep.bench.compare.GrpcWorkloads;
 import io.lockstep.bench.compare.Workload;
 import io.lockstep.bench.load.Measurement;
 import io.vertx.core.Future;
+import io.vertx.core.http.HttpClientAgent;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Function;
 
 /** The rows that measure the nodes with bare clients. A single connection goes to the leader. */
 record ServerRows(Setup setup, SweepClusters clusters) implements Sweep.Workloads {
   private static final int TRANSACTION_CLIENTS = 16;
   private static final int PUT_CLIENTS = 64;
   private static final int KIBIBYTE = 1_024;
+  private static final String LARGE_KEY = "large";
 
   @Override
   public Workload create(Row row, Side side) throws IOException {
@@ -76,17 +78,28 @@ record ServerRows(Setup setup, SweepClusters clusters) implements Sweep.Workload
       throws IOException {
     int port = running.cluster.clientPort(running.leader());
     HttpCalls calls = running.await(() -> HttpCalls.connect(running.vertx, port, null));
-    String key = "{\"key\":\"" + EtcdClient.base64("large") + "\"";
-    String put = key + ",\"value\":\"" + EtcdClient.base64("x".repeat(bytes)) + "\"}";
+    String put =
+        "{\"key\":\"%s\",\"value\":\"%s\"}"
+            .formatted(EtcdClient.base64(LARGE_KEY), EtcdClient.base64("x".repeat(bytes)));
     running.await(() -> calls.send("POST", "/v3/kv/put", put));
-    Function<HttpCalls, Future<RawResponse>> get =
-        side.isPeer()
-            ? one -> one.send("POST", "/v3/kv/range", key + "}")
-            : one -> one.send("GET", "/v1/kv/large", "");
+    if (side.isPeer()) {
+      calls.close();
+      HttpClientAgent http =
+          running.await(() -> Future.succeededFuture(EtcdGrpcClient.connections(running.vertx)));
+      return Workload.closedLoop(
+          running,
+          List.of(new EtcdGrpcClient(http, port, bytes, 0)),
+          client -> client.get(ByteString.copyFromUtf8(LARGE_KEY)),
+          () -> running.await(http::close));
+    }
     return Workload.closedLoop(
         running,
         List.of(calls),
-        one -> get.apply(one).expecting(response -> response.body().length() >= bytes).mapEmpty(),
+        client ->
+            client
+                .send("GET", "/v1/kv/" + LARGE_KEY, "")
+                .expecting(response -> response.body().length() >= bytes)
+                .mapEmpty(),
         calls::close);
   }
 

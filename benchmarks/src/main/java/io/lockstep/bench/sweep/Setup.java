@@ -28,7 +28,7 @@ public record Setup(
         switch (row.peer) {
           case CURATOR, ZOOKEEPER -> zookeeper;
           case BARE -> Side.peer(checkouts.getFirst().home(), checkouts.getFirst().clusters());
-          case ETCD, ETCD_TRANSACTIONS, ETCDCTL, ETCDUTL -> etcd;
+          case ETCD, ETCD_GRPC, ETCD_TRANSACTIONS, ETCDCTL, ETCDUTL -> etcd;
         };
     return Stream.concat(checkouts.stream(), Stream.of(peer)).toList();
   }
