@@ -8,12 +8,15 @@ import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
 import io.etcd.jetcd.api.lock.LockRequest;
 import io.etcd.jetcd.api.lock.LockResponse;
 import io.etcd.jetcd.api.lock.UnlockRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdGrpcClient {
   /** A message begins with a flag for compression, and its length. */
   private static final int PREFIX_BYTES = 5;
+
+  /** A large response must not wait for the client to widen its window. */
+  private static final int WINDOW_BYTES = 4 << 20;
 
   private final HttpClientAgent http;
   private final int port;
@@ -48,6 +54,8 @@ public final class EtcdGrpcClient {
     return vertx.createHttpClient(
         new HttpClientOptions()
             .setProtocolVersion(HttpVersion.HTTP_2)
+            .setInitialSettings(new Http2Settings().setInitialWindowSize(WINDOW_BYTES))
+            .setHttp2ConnectionWindowSize(WINDOW_BYTES)
             .setHttp2ClearTextUpgrade(false));
   }
 
@@ -61,12 +69,30 @@ public final class EtcdGrpcClient {
 
   /** Reads a random key. The read is linearizable. */
   public Future<Void> get() {
-    return call("/etcdserverpb.KV/Range", RangeRequest.newBuilder().setKey(key()).build())
+    return get(key());
+  }
+
+  /** Reads a key, and fails unless the response is longer than this client's values. */
+  public Future<Void> get(ByteString key) {
+    return call("/etcdserverpb.KV/Range", RangeRequest.newBuilder().setKey(key).build())
         .compose(
             body ->
                 body.length() > value.length
                     ? Future.succeededFuture()
                     : Future.failedFuture(new IOException("the response has no value")));
+  }
+
+  /** Reads random keys in one transaction, and fails unless each has a value. */
+  public Future<Void> getInTransaction(int keys) {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int i = 0; i < keys; i++) {
+      txn.addSuccessBuilder().getRequestRangeBuilder().setKey(key());
+    }
+    return call("/etcdserverpb.KV/Txn", txn.build())
+        .map(body -> parse(TxnResponse.parser(), body).getResponsesList().stream())
+        .map(gets -> gets.mapToInt(get -> get.getResponseRange().getKvsCount()).sum())
+        .expecting(found -> found == keys)
+        .mapEmpty();
   }
 
   /** Acquires a lock, waits for it if necessary, and releases it. */
