@@ -9,9 +9,6 @@ updates:
         update-types: [minor, patch]
     ignore:
       - dependency-name: 'io.lockstep:*'
-      # Later versions of these two need Maven 3.9.
-      - dependency-name: io.github.ascopes:protobuf-maven-plugin
-      - dependency-name: org.codehaus.mojo:flatten-maven-plugin
   - package-ecosystem: npm
     directories: [/clients/node, /system-tests/src/test/resources/generated-clients]
     schedule:
@@ -20,7 +17,7 @@ updates:
       minor-and-patch:
         update-types: [minor, patch]
     ignore:
-      # The types are those of the oldest Node that the client supports.
+      # The types are those of the Node that the client requires.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
   - package-ecosystem: docker

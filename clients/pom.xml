@@ -16,6 +16,7 @@
   <description>The parent of the published modules. It is not published itself.</description>
 
   <properties>
+    <!-- The libraries run in the JVM of their host, and Flink does not run on Java 25. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
 
@@ -67,7 +68,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>

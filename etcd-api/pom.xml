@@ -75,13 +75,13 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- Generates the messages of etcd's API from src/main/proto. Later versions of this plugin need Maven 3.9. -->
+      <!-- Generates the messages of etcd's API from src/main/proto. -->
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.3</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
           </sourceDirectories>

@@ -14,12 +14,6 @@
   <name>Lockstep parsers</name>
   <description>Reads settings, durations and points in time, for a node and for the command line.</description>
 
-  <properties>
-    <!-- The command line runs on Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
-  </properties>
-
   <dependencies>
     <!-- Only the compiler needs the annotations. -->
     <dependency>

@@ -48,6 +48,7 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - uses: ./.github/actions/maven
       - run: packaging/try-readme
 
   # Builds with Java 25, and runs the nodes on the newest JDK.
@@ -63,6 +64,7 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - uses: ./.github/actions/maven
       - run: mvn -B -DskipTests package
       - id: newest
         run: echo "version=$(curl -fsS https://api.adoptium.net/v3/info/available_releases | jq -e .most_recent_feature_release)" >> "$GITHUB_OUTPUT"

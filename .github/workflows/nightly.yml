@@ -62,6 +62,7 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - uses: ./.github/actions/maven
       - run: ${{ matrix.command }}
       # The simulator prints the command that repeats a failure. The fuzzers write files.
       - if: failure() && matrix.name == 'fuzzers'

@@ -144,11 +144,7 @@ use_cli_cache() { # use_cli_cache TRAIN
       { [ -w "$folder" ] && (create_cli_cache "$1"); } || return 0
     fi
   fi
-  if [ -f "$cache" ] && ((java_version >= 25)); then
-    cache_flags=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off)
-  elif [ -f "$cache" ]; then
-    cache_flags=(-XX:SharedArchiveFile="$cache" -Xlog:cds=off -Xlog:cds+dynamic=off)
-  fi
+  [ ! -f "$cache" ] || cache_flags=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off)
 }
 
 create_cli_cache() { # create_cli_cache TRAIN
@@ -156,11 +152,9 @@ create_cli_cache() { # create_cli_cache TRAIN
     { exec 8> "$cache.lock"; } 2> /dev/null && flock -n 8 || return 1
   fi
   [ ! -t 2 ] || printf 'Preparing a fast start (once) ...\n' >&2
-  local output=-XX:ArchiveClassesAtExit
-  ((java_version < 25)) || output=-XX:AOTCacheOutput
   delete_unused_caches cli classes
   rm -f "$cache" "$cache".new*
-  "$1" "$output=$cache.new$$" < /dev/null > /dev/null 2>&1 && install_cache "$cache.new$$" 2> /dev/null
+  "$1" "-XX:AOTCacheOutput=$cache.new$$" < /dev/null > /dev/null 2>&1 && install_cache "$cache.new$$" 2> /dev/null
   rm -f "$cache".new*
   # Also after a failure, which each later command would otherwise repeat.
   { printf '%s\n' "$cache_made_with" > "$cache.made-with"; } 2> /dev/null

@@ -7,16 +7,16 @@ java_version='' # the major version
 java_release='' # a text that changes with each update of the runtime
 
 # A package's own runtime comes first.
-find_java() { # find_java MINIMUM_VERSION
+find_java() {
   # shellcheck disable=SC2154 # The launcher sets home.
   for java in "$home/runtime/bin/java" "${JAVA_HOME:+$JAVA_HOME/bin/java}" "$(command -v java || true)" /usr/lib/jvm/*/bin/java; do
     [ -x "$java" ] || continue
     read_java_release
     [[ $java_release =~ (JAVA_VERSION=|version )\"([0-9]+) ]] || continue
     java_version=${BASH_REMATCH[2]}
-    ((java_version < $1)) || return 0
+    ((java_version < 25)) || return 0
   done
-  fail 1 "needs a Java runtime $1 or newer, and found none in JAVA_HOME, on the PATH or under /usr/lib/jvm. Install one (for example Temurin 25) or set JAVA_HOME."
+  fail 1 "needs a Java runtime 25 or newer, and found none in JAVA_HOME, on the PATH or under /usr/lib/jvm. Install one (for example Temurin 25) or set JAVA_HOME."
 }
 
 # Reading the release file is faster than starting Java.

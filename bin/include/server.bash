@@ -6,7 +6,6 @@ source "$home/bin/include/memory.bash"
 source "$home/bin/include/class-cache.bash"
 source "$home/bin/include/locale.bash"
 
-server_java_min=25
 default_heap=1024 # MiB
 native_flags=()   # set_up_server sets it
 command_line=("$@")
@@ -94,7 +93,7 @@ use_locale() { # use_locale ARGUMENT...
 
 # Chooses all that the JVM needs, except the heap. Builds the program if it is missing.
 set_up_server() { # set_up_server ARGUMENT...
-  find_java "$server_java_min"
+  find_java
   # Marking starts late, to avoid cycles that free nothing. Java 27 has renamed the option.
   if ((java_version < 27)); then
     jvm_flags+=(-XX:InitiatingHeapOccupancyPercent=75)

@@ -15,11 +15,6 @@
   <name>Lockstep command line</name>
   <description>The commands of lockstep that talk to a cluster.</description>
 
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.lockstep</groupId>

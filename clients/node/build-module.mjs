@@ -8,7 +8,7 @@ import ts from "typescript";
 
 const sources = fileURLToPath(new URL("src", import.meta.url));
 const folder = argv[2];
-const compilerOptions = { module: ts.ModuleKind.ES2022, target: ts.ScriptTarget.ES2022 };
+const compilerOptions = { module: ts.ModuleKind.ES2022, target: ts.ScriptTarget.ES2025 };
 
 mkdirSync(join(folder, "src"), { recursive: true });
 writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');

@@ -17,6 +17,7 @@ runs:
         distribution: temurin
         java-version: '25'
         cache: maven
+    - uses: ./.github/actions/maven
     # Some tests start the launcher without JAVA_HOME.
     - shell: bash
       run: ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25

@@ -1,17 +1,22 @@
-// JSON with exact integers. Node 20 has no JSON.rawJSON, so they pass as marked strings.
-import { randomUUID } from "node:crypto";
+// JSON with exact integers.
 
-const MARK = randomUUID();
-const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, "g");
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+/** The parts of `JSON` that TypeScript does not declare. */
+interface SourceJson {
+  parse(text: string, revive: (key: string, value: unknown, from: Source) => unknown): unknown;
+  rawJSON(text: string): unknown;
+}
+
+interface Source {
+  source?: string;
+}
+
+const json = JSON as unknown as SourceJson;
 
 export function parseJson(text: string): unknown {
+  // A reviver is slow, and only a number of 16 digits needs one.
   if (!/(^|[:,[])\s*-?\d{16}/.test(text)) return JSON.parse(text);
-  const marked = text.replace(STRING_OR_NUMBER, (word) =>
-    /^-?\d+$/.test(word) && !Number.isSafeInteger(Number(word)) ? `"${MARK}${word}"` : word,
-  );
-  return JSON.parse(marked, (_, value: unknown) =>
-    typeof value === "string" && value.startsWith(MARK) ? BigInt(value.slice(MARK.length)) : value,
+  return json.parse(text, (_, value, { source = "" }) =>
+    /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? BigInt(source) : value,
   );
 }
 
@@ -25,6 +30,7 @@ export function parseFields(text: string): Record<string, unknown> {
 }
 
 export function toJson(value: unknown): string {
-  const mark = (_: string, part: unknown) => (typeof part === "bigint" ? `${MARK}${part}` : part);
-  return JSON.stringify(value, mark).replace(MARKED, "$1");
+  return JSON.stringify(value, (_, part: unknown) =>
+    typeof part === "bigint" ? json.rawJSON(part.toString()) : part,
+  );
 }

@@ -93,6 +93,7 @@ test("an onWarning that throws or rejects gives a warning of the process", async
   ];
   for (const onWarning of callbacks) {
     readSettings({ certificates: "", onWarning }).warn("Text.");
-    assert.match(String(await once(process, "warning")), /Text\. onWarning has failed: .*own/);
+    const warning = await new Promise<Error>((resolve) => process.once("warning", resolve));
+    assert.match(String(warning), /Text\. onWarning has failed: .*own/);
   }
 });

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The entry point of {@code java -jar lockstep.jar}. It runs on Java 17. */
+/**
+ * The entry point of {@code java -jar lockstep.jar}. It runs on Java 17, so that a test kit on that
+ * version can ask it for a newer one.
+ */
 public final class Main {
   private static final Set<String> SERVER_COMMANDS =
       Set.of("up", "node", "restore", "recover", "certs", "backup extract", "backup verify");
@@ -54,6 +57,7 @@ public final class Main {
       System.out.println("Usage: java -jar lockstep.jar COMMAND [OPTIONS]\n\n" + SERVER_HELP);
       System.out.println("The command 'help' also lists the commands that use a cluster.");
     } else {
+      requireJava(first);
       if (words.size() == 1 && Set.of("help", "-h", "--help").contains(first)) {
         System.out.println(SERVER_HELP);
       }
@@ -81,11 +85,7 @@ public final class Main {
 
   private static void runServer(NestedJars jars, List<String> words)
       throws IOException, ReflectiveOperationException {
-    if (Runtime.version().feature() < JavaRuntimes.VERSION_MIN) {
-      throw new IllegalStateException(
-          "'%s' needs Java %s or newer: start the jar with %s"
-              .formatted(words.get(0), JavaRuntimes.VERSION_MIN, JavaRuntimes.find()));
-    }
+    requireJava(words.get(0));
     System.setProperty("lockstep.defaultJournal", "file");
     System.setProperty("chronicle.analytics.disable", "true");
     System.setProperty("io.netty.jfr.enabled", "false");
@@ -93,6 +93,14 @@ public final class Main {
     boolean certs = words.get(0).equals("certs");
     List<Path> libraries = jars.unpack("server", name -> certs || !name.startsWith("bc"));
     callMain("io.lockstep.ops.Main", libraries, words);
+  }
+
+  private static void requireJava(String command) throws IOException {
+    if (Runtime.version().feature() < JavaRuntimes.VERSION_MIN) {
+      throw new IllegalStateException(
+          "'%s' needs Java %s or newer: start the jar with %s"
+              .formatted(command, JavaRuntimes.VERSION_MIN, JavaRuntimes.find()));
+    }
   }
 
   private static void callMain(String type, List<Path> libraries, List<String> words)

@@ -2,15 +2,15 @@ package io.lockstep.http.openapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion.VersionFlag;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.lockstep.http.ApiDescription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the OpenAPI document for tests. */
 public final class Description {
-  private static final JsonSchemaFactory SCHEMAS =
-      JsonSchemaFactory.getInstance(VersionFlag.V202012);
+  static final SchemaRegistry SCHEMAS =
+      SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
   private static final Pattern PARAMETER = Pattern.compile("\\{[^}]*}");
 
   /**
@@ -59,7 +59,7 @@ public final class Description {
 
   final ObjectNode document;
   private final ObjectNode closedSchemas;
-  private final Map<String, JsonSchema> compiled = new TreeMap<>();
+  private final Map<String, Schema> compiled = new TreeMap<>();
   private final List<Operation> operations = new ArrayList<>();
 
   /** The exact description of this version. */
@@ -176,7 +176,7 @@ public final class Description {
    * does not name also counts as a violation.
    */
   List<String> faults(JsonNode schema, JsonNode value) {
-    JsonSchema validator =
+    Schema validator =
         compiled.computeIfAbsent(
             schema.toString(),
             text -> {
@@ -185,14 +185,15 @@ public final class Description {
               ObjectNode root = document.objectNode();
               root.putArray("allOf").add(closed);
               root.putObject("components").set("schemas", closedSchemas);
-              return SCHEMAS.getSchema(root);
+              return SCHEMAS.getSchema(root.toString(), InputFormat.JSON);
             });
     return messages(validator, value);
   }
 
-  static List<String> messages(JsonSchema schema, JsonNode value) {
-    Set<?> found = schema.validate(value);
-    return found.stream().map(Object::toString).toList();
+  static List<String> messages(Schema schema, JsonNode value) {
+    return schema.validate(value.toString(), InputFormat.JSON).stream()
+        .map(Object::toString)
+        .toList();
   }
 
   /** Forbids the properties and values that a schema does not name. */

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SpecVersion.VersionFlag;
 import io.lockstep.http.ApiDescription;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -59,19 +59,19 @@ class DescriptionTest {
   @ParameterizedTest(name = "{index}")
   @MethodSource("documents")
   void documentIsValidOpenApi(ObjectNode document) throws Exception {
-    JsonSchemaFactory schemas = JsonSchemaFactory.getInstance(VersionFlag.V202012);
-    JsonNode openApiSchema;
+    Schema openApiSchema;
     try (var in = DescriptionTest.class.getResourceAsStream("/openapi-3.1-schema.json")) {
-      openApiSchema = new ObjectMapper().readTree(in);
+      openApiSchema = Description.SCHEMAS.getSchema(in, InputFormat.JSON);
     }
-    assertEquals(List.of(), Description.messages(schemas.getSchema(openApiSchema), document));
+    assertEquals(List.of(), Description.messages(openApiSchema, document));
     JsonNode broken = document.deepCopy();
     ((ObjectNode) broken.at("/paths/~1v1~1txn/post")).put("sumary", "misspelt");
     assertFalse(
-        Description.messages(schemas.getSchema(openApiSchema), broken).isEmpty(),
+        Description.messages(openApiSchema, broken).isEmpty(),
         "the schema detects a misspelt field");
     var metaSchema =
-        schemas.getSchema(SchemaLocation.of("https://json-schema.org/draft/2020-12/schema"));
+        Description.SCHEMAS.getSchema(
+            SchemaLocation.of("https://json-schema.org/draft/2020-12/schema"));
     for (JsonNode schema : document.at("/components/schemas")) {
       assertEquals(List.of(), Description.messages(metaSchema, schema), schema.toString());
     }

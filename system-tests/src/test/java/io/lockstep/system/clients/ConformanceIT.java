@@ -67,20 +67,20 @@ class ConformanceIT {
   @InGroup(Group.GO_NODE)
   @TestFactory
   Stream<DynamicTest> oldestGoAndNodePassForTheirParts(@TempDir Path folder) throws Exception {
-    return runOnGoAndNode(folder, Go.OLDEST, NodeJs.OLDEST, seeds(RandomProgram.EVERYDAY_SEEDS));
+    return runOnGoAndNode(folder, Go.OLDEST, seeds(RandomProgram.EVERYDAY_SEEDS));
   }
 
   @InGroup(Group.GO_NODE)
   @TestFactory
   Stream<DynamicTest> newestGoAndNodePassForTheirParts(@TempDir Path folder) throws Exception {
-    return runOnGoAndNode(folder, Go.NEWEST, NodeJs.NEWEST, seeds(RandomProgram.seeds("13..24")));
+    return runOnGoAndNode(folder, Go.NEWEST, seeds(RandomProgram.seeds("13..24")));
   }
 
-  private static Stream<DynamicTest> runOnGoAndNode(
-      Path folder, Go go, NodeJs node, List<Long> seeds) throws Exception {
+  private static Stream<DynamicTest> runOnGoAndNode(Path folder, Go go, List<Long> seeds)
+      throws Exception {
     List<String> goDriver =
         List.of("env", "GORACE=halt_on_error=1", go.build(folder, "-race ./internal/driver"));
-    List<String> nodeDriver = node.command(NodeJs.CLIENT + "/target/test/driver.js");
+    List<String> nodeDriver = NodeJs.command(NodeJs.CLIENT + "/target/test/driver.js");
     return run(
         folder,
         List.of(smallClient("go-", goDriver, seeds), smallClient("node-", nodeDriver, seeds)));

@@ -111,7 +111,7 @@ record Tab(String label, String code) {
         Path modules = Files.createDirectory(folder.resolve("node_modules"));
         Files.createSymbolicLink(modules.resolve("lockstep-client"), NodeJs.CLIENT);
         Files.writeString(folder.resolve("main.mjs"), code);
-        yield NodeJs.OLDEST.command("main.mjs");
+        yield NodeJs.command("main.mjs");
       }
       default -> throw new AssertionError("no test runs the tab " + label);
     };

@@ -77,7 +77,7 @@ class FiveClientsIT {
     String classPath = System.getProperty("java.class.path");
     return Map.of(
         "go", List.of(Go.OLDEST.build(folder, "-race " + HOLDERS + "/holder.go")),
-        "node", NodeJs.OLDEST.command(HOLDERS + "/holder.cjs", NodeJs.CLIENT.toString()),
+        "node", NodeJs.command(HOLDERS + "/holder.cjs", NodeJs.CLIENT.toString()),
         "python", Python.command(List.of(certificates()), HOLDERS + "/holder.py"),
         "java",
             List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, JavaHolder.class.getName()),

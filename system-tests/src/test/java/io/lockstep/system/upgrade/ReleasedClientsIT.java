@@ -165,12 +165,11 @@ class ReleasedClientsIT {
         var body = node.getInputStream()) {
       exchange.getResponseHeaders().set("Content-Type", node.getContentType());
       node.getHeaderFields()
-          .forEach(
-              (name, values) -> {
-                if (name != null && name.toLowerCase(Locale.ROOT).startsWith("lockstep-")) {
-                  exchange.getResponseHeaders().put(name, values);
-                }
-              });
+          .forEach((name, values) -> {
+            if (name != null && name.toLowerCase(Locale.ROOT).startsWith("lockstep-")) {
+              exchange.getResponseHeaders().put(name, values);
+            }
+          });
       exchange.sendResponseHeaders(200, 0);
       body.transferTo(exchange.getResponseBody());
     }
@@ -236,7 +235,7 @@ class ReleasedClientsIT {
         Files.createDirectory(folder.resolve("node_modules")).resolve("lockstep-client"),
         side == Released.NODE ? NodeJs.CLIENT : Release.LAST.nodeClient());
     Path program = Files.writeString(folder.resolve("program.mjs"), release.read("program.mjs"));
-    run(side, NodeJs.OLDEST.command(program.toString()));
+    run(side, NodeJs.command(program.toString()));
   }
 
   @Test

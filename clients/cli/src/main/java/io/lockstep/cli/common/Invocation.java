@@ -79,14 +79,8 @@ public record Invocation(
   }
 
   /** Whether both the standard input and the standard output are a terminal. */
-  @SuppressWarnings("SystemConsoleNull") // it can be null in Java 17
   private static boolean hasConsole() {
     Console console = System.console();
-    try {
-      // Java 22 to 24 have a console also without a terminal.
-      return console != null && (boolean) Console.class.getMethod("isTerminal").invoke(console);
-    } catch (ReflectiveOperationException beforeJava22) {
-      return true;
-    }
+    return console != null && console.isTerminal();
   }
 }

@@ -5,9 +5,9 @@ import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.settings.JaasFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
@@ -50,18 +50,16 @@ final class SaslCredentials {
   /** Runs all steps on a new connection. {@code host} is the name in the server's principal. */
   void logIn(ServerConnection server, String host) throws IOException {
     SaslClient client =
-        asSubject(
-            () ->
-                options.containsKey("username")
-                    ? Sasl.createSaslClient(
-                        new String[] {"DIGEST-MD5"},
-                        null,
-                        "zookeeper",
-                        "zk-sasl-md5",
-                        null,
-                        this::answer)
-                    : Sasl.createSaslClient(
-                        new String[] {"GSSAPI"}, null, service, host, null, null));
+        asSubject(() ->
+            options.containsKey("username")
+                ? Sasl.createSaslClient(
+                    new String[] {"DIGEST-MD5"},
+                    null,
+                    "zookeeper",
+                    "zk-sasl-md5",
+                    null,
+                    this::answer)
+                : Sasl.createSaslClient(new String[] {"GSSAPI"}, null, service, host, null, null));
     byte[] token =
         client.hasInitialResponse()
             ? asSubject(() -> client.evaluateChallenge(new byte[0]))
@@ -81,13 +79,14 @@ final class SaslCredentials {
     }
   }
 
-  // Java 17 lacks the successor of this method.
-  @SuppressWarnings("removal")
-  private <T> T asSubject(PrivilegedExceptionAction<T> step) {
+  private <T> T asSubject(Callable<T> step) {
     try {
-      return Subject.doAs(subject, step);
-    } catch (PrivilegedActionException e) {
-      throw refusal(e.getException().toString());
+      return Subject.callAs(subject, step);
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof RuntimeException unchecked) {
+        throw unchecked;
+      }
+      throw refusal(String.valueOf(e.getCause()));
     }
   }
 

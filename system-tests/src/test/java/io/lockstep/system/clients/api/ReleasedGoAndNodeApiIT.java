@@ -23,7 +23,7 @@ class ReleasedGoAndNodeApiIT {
 
   @Test
   void nodeClientKeepsItsReleasedNames() throws Exception {
-    List<String> command = NodeJs.NEWEST.command(NodeJs.CLIENT + "/target/test/list-api.js");
+    List<String> command = NodeJs.command(NodeJs.CLIENT + "/target/test/list-api.js");
     try (Program program = new Program(folder, Path.of("/usr/bin/env"), command)) {
       assertKeepsReleasedLines("node-client", new TreeSet<>(program.ok().lines().toList()));
     }

@@ -85,14 +85,13 @@ class EndingsIT {
       List<Callable<Row>> runs = new ArrayList<>();
       for (Row row : rows) {
         List<String> command = Objects.requireNonNull(commands.get(row.client()));
-        runs.add(
-            () -> {
-              try (LockstepFaults faults = node.faults()) {
-                return new EndingRun(row, rival, faults).observe(folder, command);
-              } catch (AssertionError | RuntimeException e) {
-                return new Row(row.client(), row.form(), row.ending(), List.of(e.toString()));
-              }
-            });
+        runs.add(() -> {
+          try (LockstepFaults faults = node.faults()) {
+            return new EndingRun(row, rival, faults).observe(folder, command);
+          } catch (AssertionError | RuntimeException e) {
+            return new Row(row.client(), row.form(), row.ending(), List.of(e.toString()));
+          }
+        });
       }
       for (Future<Row> run : pool.invokeAll(runs)) {
         found.add(run.get());
@@ -103,7 +102,7 @@ class EndingsIT {
 
   private Map<String, List<String>> commands() throws Exception {
     Path clients = HOME.resolve("clients");
-    List<String> node = NodeJs.NEWEST.command(clients + "/node/target/test/endings.js");
+    List<String> node = NodeJs.command(clients + "/node/target/test/endings.js");
     Go.NEWEST.run(folder, "go -C '" + clients + "/go' build -o \"$PWD\" ./internal/endings");
     List<String> python = List.of("PYTHONPATH=" + clients + "/python/src");
     String script = Python.CLIENT + "/tests/endings.py";

@@ -94,12 +94,12 @@ class GeneratedClientsIT {
 
   @Test
   void typeScriptClientWorks() throws Exception {
-    Shell shell = generate(NodeJs.NEWEST.shell(folder), "-g typescript-fetch -o client");
+    Shell shell = generate(NodeJs.shell(folder), "-g typescript-fetch -o client");
     shell.run(NPM_CI);
     shell.run(
         """
         cp "$SOURCES/scenario.ts" .
-        node_modules/.bin/tsc --strict --skipLibCheck --target es2022 --module node16 scenario.ts
+        node_modules/.bin/tsc --strict --skipLibCheck --target es2022 --module node16 --types node scenario.ts
         """);
     assertScenario(shell, "node scenario.js", "typescript");
   }
@@ -109,8 +109,7 @@ class GeneratedClientsIT {
     Http.download(
         URI.create(endpoint + "/openapi.json"), folder.resolve("api.json"), Program.BOUND);
     Shell shell =
-        NodeJs.NEWEST
-            .shell(folder)
+        NodeJs.shell(folder)
             .with("SOURCES=" + SOURCES, "REDOCLY_TELEMETRY=off")
             .with("REDOCLY_SUPPRESS_UPDATE_NOTICE=true");
     shell.run(NPM_CI);

@@ -68,19 +68,10 @@ class GoAndNodeIT {
 
   @InGroup(Group.CLIENTS)
   @Test
-  void nodeTestsPassOnTheNewestVersion() throws Exception {
-    runTests(NodeJs.NEWEST);
-  }
-
-  @Test
-  void nodeTestsPassOnTheOldestVersion() throws Exception {
-    runTests(NodeJs.OLDEST);
-  }
-
-  private void runTests(NodeJs node) throws Exception {
-    String runner = String.join(" ", node.command("--test", "--test-reporter=tap"));
+  void nodeTestsPass() throws Exception {
+    String runner = String.join(" ", NodeJs.command("--test", "--test-reporter=tap"));
     String output =
-        node.shell(folder)
+        NodeJs.shell(folder)
             .with(variables)
             .run(runner + " \"$TOP\"/clients/node/target/test/*.test.js");
     assertTrue(output.matches("(?s).*# pass [1-9].*# skipped 0.*"), output);
@@ -94,8 +85,7 @@ class GoAndNodeIT {
 
   @Test
   void nodeServerKeepsItsLockThroughAGracefulStop() throws Exception {
-    stopGracefully(
-        NodeJs.OLDEST.shell(folder), NodeJs.OLDEST.command(NodeJs.CLIENT + "/examples/server.mjs"));
+    stopGracefully(NodeJs.shell(folder), NodeJs.command(NodeJs.CLIENT + "/examples/server.mjs"));
   }
 
   @ParameterizedTest
@@ -105,7 +95,7 @@ class GoAndNodeIT {
     List<String> command =
         go
             ? List.of(Go.NEWEST.build(folder, "./examples/server"))
-            : NodeJs.OLDEST.command(NodeJs.CLIENT + "/examples/server.mjs");
+            : NodeJs.command(NodeJs.CLIENT + "/examples/server.mjs");
     Shell shell = Go.NEWEST.shell(folder).with(variables);
     try (LockstepFaults faults = node.faults();
         Program server = shell.with("LOCKSTEP_ENDPOINTS=" + faults.endpoint()).start(command)) {
@@ -161,7 +151,7 @@ class GoAndNodeIT {
           export const token: Promise<bigint> = new Lockstep().withLock("a", (g) => g.token);'
         "$TOP/clients/node/node_modules/.bin/tsc" --strict --noEmit --module node16 typed.?ts
         """;
-    NodeJs.OLDEST.shell(folder).with(variables).run(script);
+    NodeJs.shell(folder).with(variables).run(script);
     assertEquals("done", client.kv().get("jobs/last").orElseThrow().value().text());
   }
 
@@ -195,7 +185,7 @@ class GoAndNodeIT {
         bundle classes cjs
         bundle main esm
         """;
-    NodeJs.OLDEST.shell(folder).with(variables).run(script);
+    NodeJs.shell(folder).with(variables).run(script);
     assertEquals("done", client.kv().get("jobs/last").orElseThrow().value().text());
   }
 
@@ -226,7 +216,7 @@ class GoAndNodeIT {
         cd project && echo '{}' > package.json
         npm install --offline --no-audit --no-update-notifier ../lockstep-client-*.tgz
         """;
-    runTestsOfKit(NodeJs.OLDEST.shell(folder), script, "node --test backup.test.mjs");
+    runTestsOfKit(NodeJs.shell(folder), script, "node --test backup.test.mjs");
   }
 
   /** Runs them with the installed server and with the jar. Each node must delete its data. */

@@ -41,8 +41,8 @@ class KitsIT {
 
   @Test
   void nodeKitKeepsTheTestNodeAndTheRealClusterApart() throws Exception {
-    String runner = String.join(" ", NodeJs.OLDEST.command("--test", "--test-reporter=tap"));
-    String output = run(NodeJs.OLDEST.shell(folder), runner + " \"$TESTS/kit.test.cjs\"");
+    String runner = String.join(" ", NodeJs.command("--test", "--test-reporter=tap"));
+    String output = run(NodeJs.shell(folder), runner + " \"$TESTS/kit.test.cjs\"");
     assertTrue(output.matches("(?s).*# pass [1-9].*# skipped 0.*"), output);
   }
 

@@ -78,7 +78,7 @@ final class Installation implements AutoCloseable {
             "-Dmaven.repo.local=" + System.getProperty("lockstep.mavenRepository"),
             "-Dsystem.version=" + System.getProperty(system + ".version"),
             "-Dmdep.outputFile=" + home.resolve("classpath"),
-            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath");
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath");
     assertEquals(
         0,
         new ProcessBuilder(maven)
