@@ -42,9 +42,8 @@ public final class BenchCommand implements Runnable {
     // The nodes must also end when this process is interrupted.
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () ->
-                    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+            new Thread(() ->
+                ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
     System.exit(commandLine().execute(arguments));
   }
 

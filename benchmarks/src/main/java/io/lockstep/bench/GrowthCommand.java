@@ -76,10 +76,9 @@ final class GrowthCommand implements Callable<Integer> {
                 i ->
                     cluster
                         .open(running.vertx, i % cluster.nodes())
-                        .map(
-                            calls ->
-                                new LockstepClient(
-                                    calls, RunningCluster.FILLED_VALUE_BYTES, i, keys, "")))) {
+                        .map(calls ->
+                            new LockstepClient(
+                                calls, RunningCluster.FILLED_VALUE_BYTES, i, keys, "")))) {
           Measurement puts = clients.repeat(ClusterClient::put, WARMUP_SECONDS, seconds);
           print(keys, "keys, puts", puts, running);
         }

@@ -73,26 +73,22 @@ final class JoinCommand implements Callable<Integer> {
     Promise<Void> joined = Promise.promise();
     Plan<ClusterClient> plan = new Plan<>(clients, ClusterClient::put, rate, 0, SECONDS_MAX);
     Future<Measurement> puts =
-        running.await(
-            () ->
-                Future.succeededFuture(
-                    OperationLoop.runUntil(running.vertx, plan, () -> 0, joined.future())));
+        running.await(() ->
+            Future.succeededFuture(
+                OperationLoop.runUntil(running.vertx, plan, () -> 0, joined.future())));
     double seconds = running.startMember(node);
     Measurement with =
-        running.await(
-            () -> {
-              joined.complete();
-              return puts;
-            });
+        running.await(() -> {
+          joined.complete();
+          return puts;
+        });
     running.nodes.stop(node);
     String member = "/v1/cluster/members/" + LockstepCluster.id(node);
-    running.await(
-        () ->
-            cluster
-                .open(running.vertx, 0)
-                .compose(
-                    calls ->
-                        calls.send("DELETE", member, "").onComplete(ignored -> calls.close())));
+    running.await(() ->
+        cluster
+            .open(running.vertx, 0)
+            .compose(
+                calls -> calls.send("DELETE", member, "").onComplete(ignored -> calls.close())));
     Measurement without =
         running.measure(new Plan<>(clients, ClusterClient::put, rate, 1, (int) Math.ceil(seconds)));
     options.print(

@@ -114,17 +114,16 @@ final class AuthCalls {
       reader.accept(call.coordinator().view());
       return;
     }
-    call.readPublic(
-        view -> {
-          User client = view.access().user(call.identity().user());
-          boolean isAnonymous = call.identity().user().equals(Principal.ANONYMOUS.user());
-          if (client != null && !isAnonymous && isOwn.test(client)) {
-            access.require(view, new AccessCheck.ForAnyUser());
-          } else {
-            access.require(view, new AccessCheck.ForNeed(TO_READ));
-          }
-          reader.accept(view);
-        });
+    call.readPublic(view -> {
+      User client = view.access().user(call.identity().user());
+      boolean isAnonymous = call.identity().user().equals(Principal.ANONYMOUS.user());
+      if (client != null && !isAnonymous && isOwn.test(client)) {
+        access.require(view, new AccessCheck.ForAnyUser());
+      } else {
+        access.require(view, new AccessCheck.ForNeed(TO_READ));
+      }
+      reader.accept(view);
+    });
   }
 
   /**

@@ -118,11 +118,10 @@ final class Contender {
       won(revision);
     } else {
       PredecessorWatch watch = new PredecessorWatch(this);
-      call.onDisconnect(
-          () -> {
-            watch.cancel();
-            deleteKey();
-          });
+      call.onDisconnect(() -> {
+        watch.cancel();
+        deleteKey();
+      });
       call.waitForClients();
       watch.start(revision);
     }

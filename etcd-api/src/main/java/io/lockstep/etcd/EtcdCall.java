@@ -463,12 +463,11 @@ public final class EtcdCall {
         .executeBlocking(
             () -> clock.nanoTime() - deadline < 0 ? Optional.of(work.call()) : Optional.<T>empty(),
             false)
-        .onComplete(
-            done -> {
-              if (!exchange.isOver()) {
-                exchange.run(() -> run(() -> continueWith(done, then)));
-              }
-            });
+        .onComplete(done -> {
+          if (!exchange.isOver()) {
+            exchange.run(() -> run(() -> continueWith(done, then)));
+          }
+        });
   }
 
   private <T> void continueWith(AsyncResult<Optional<T>> done, Consumer<T> then) {

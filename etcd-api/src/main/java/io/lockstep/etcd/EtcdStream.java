@@ -64,26 +64,23 @@ final class EtcdStream {
     if (backlog.isEmpty()) {
       return call.isOver() ? 0 : transport.send(message);
     }
-    enqueue(
-        () -> {
-          transport.send(message);
-          return false;
-        });
+    enqueue(() -> {
+      transport.send(message);
+      return false;
+    });
     return 0;
   }
 
   /** Sends one message while the client reads it. */
   void sendInParts(MessageParts parts) {
-    enqueue(
-        () -> {
-          beginParts(parts.size());
-          return false;
-        });
-    enqueue(
-        () -> {
-          sendPart(parts.next(), !parts.hasNext());
-          return parts.hasNext();
-        });
+    enqueue(() -> {
+      beginParts(parts.size());
+      return false;
+    });
+    enqueue(() -> {
+      sendPart(parts.next(), !parts.hasNext());
+      return parts.hasNext();
+    });
   }
 
   /** Begins a message of {@code size} bytes. Only for a task of {@link #enqueue}. */
@@ -111,11 +108,10 @@ final class EtcdStream {
     if (backlog.isEmpty()) {
       call.end();
     } else {
-      enqueue(
-          () -> {
-            call.end();
-            return false;
-          });
+      enqueue(() -> {
+        call.end();
+        return false;
+      });
     }
   }
 
@@ -131,11 +127,10 @@ final class EtcdStream {
   private void schedule() {
     if (!scheduled) {
       scheduled = true;
-      call.later(
-          () -> {
-            scheduled = false;
-            sendBacklog();
-          });
+      call.later(() -> {
+        scheduled = false;
+        sendBacklog();
+      });
     }
   }
 

@@ -48,11 +48,10 @@ final class LeaseKeepAlive implements RequestStream {
     }
     // No renewal checks the client, so check here that it is known.
     call.restartTimeout();
-    call.readOwn(
-        view -> {
-          out.begin(view.revision());
-          out.end();
-        });
+    call.readOwn(view -> {
+      out.begin(view.revision());
+      out.end();
+    });
   }
 
   private void renewWaiting() {

@@ -93,10 +93,8 @@ final class PredecessorWatch implements WatchCallback {
       finish(this::leaseEnded);
     } else if (oldest) {
       call.restartTimeout();
-      finish(
-          () ->
-              ExpiryCheck.run(
-                  call, view, own, () -> contender.won(view.revision()), this::leaseEnded));
+      finish(() ->
+          ExpiryCheck.run(call, view, own, () -> contender.won(view.revision()), this::leaseEnded));
     } else if (!searching && !exists(keys, predecessor)) {
       searching = true;
       contender

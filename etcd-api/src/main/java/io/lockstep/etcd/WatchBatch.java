@@ -90,14 +90,13 @@ final class WatchBatch {
       return;
     }
     out.readsFrom(log.latest().number());
-    out.enqueue(
-        () -> {
-          boolean unfinished = phase.getAsBoolean();
-          if (!unfinished) {
-            out.readsNoState();
-          }
-          return unfinished;
-        });
+    out.enqueue(() -> {
+      boolean unfinished = phase.getAsBoolean();
+      if (!unfinished) {
+        out.readsNoState();
+      }
+      return unfinished;
+    });
   }
 
   private void count(WatchStep.Changes step) {

@@ -282,13 +282,12 @@ class EtcdLocksTest {
       observer.head();
       assertEquals("e/1", text(nextLeader(observer).get("key")));
       Waiting.until("all wait", () -> node.http.stats().watches() == 5);
-      node.onPublish(
-          publish -> {
-            publish.run();
-            if (!exists("l/1")) {
-              checked.join();
-            }
-          });
+      node.onPublish(publish -> {
+        publish.run();
+        if (!exists("l/1")) {
+          checked.join();
+        }
+      });
       BulkWrites.apply(node, renew);
       Waiting.until("the first lease has ended", () -> !exists("l/1"));
       Waiting.until(

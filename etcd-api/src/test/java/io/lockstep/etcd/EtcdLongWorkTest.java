@@ -93,11 +93,10 @@ class EtcdLongWorkTest {
     GrpcClient.Call call = watchManyKeysAndThenPrefixB();
     CompletableFuture<Boolean> paused = new CompletableFuture<>();
     CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-    vertx.runOnContext(
-        _ -> {
-          paused.complete(true);
-          resumed.join();
-        });
+    vertx.runOnContext(_ -> {
+      paused.complete(true);
+      resumed.join();
+    });
     paused.join();
     try {
       users.user("app", read("a"));

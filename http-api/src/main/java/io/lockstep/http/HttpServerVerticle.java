@@ -109,12 +109,11 @@ final class HttpServerVerticle implements Deployable {
     HttpServer httpServer =
         vertx
             .createHttpServer(serverOptions())
-            .connectionHandler(
-                client -> {
-                  countUntilClosed(client);
-                  listeningSocket.accepted(client);
-                  dispatcher.connected(client);
-                })
+            .connectionHandler(client -> {
+              countUntilClosed(client);
+              listeningSocket.accepted(client);
+              dispatcher.connected(client);
+            })
             .invalidRequestHandler(dispatcher::request)
             .requestHandler(dispatcher::request);
     loop = httpLoop;
@@ -176,11 +175,10 @@ final class HttpServerVerticle implements Deployable {
 
   /** Sends all clients to other nodes within {@code millis}. Callable from any thread. */
   Future<Void> stopGradually(long millis) {
-    return runAndAwait(
-        httpLoop -> {
-          GradualStop stop = httpLoop.stopGradually(parts.nodeInfo().nanoTime(), millis);
-          return () -> stop.advance(parts.nodeInfo().nanoTime());
-        });
+    return runAndAwait(httpLoop -> {
+      GradualStop stop = httpLoop.stopGradually(parts.nodeInfo().nanoTime(), millis);
+      return () -> stop.advance(parts.nodeInfo().nanoTime());
+    });
   }
 
   /** Completes when the clients of HTTP/2 know that this node stops. Callable from any thread. */
@@ -189,11 +187,10 @@ final class HttpServerVerticle implements Deployable {
   }
 
   private Future<Void> runAndAwait(Consumer<HttpLoop> step, Predicate<HttpLoop> isDone) {
-    return runAndAwait(
-        httpLoop -> {
-          step.accept(httpLoop);
-          return () -> isDone.test(httpLoop);
-        });
+    return runAndAwait(httpLoop -> {
+      step.accept(httpLoop);
+      return () -> isDone.test(httpLoop);
+    });
   }
 
   /** Runs {@code step} on the loop, and polls the condition that it returns. */

@@ -176,12 +176,11 @@ public final class HttpService {
     return vertx
         .deployVerticle(
             () -> newVerticle(options, parts, limits, options.address()), deploymentOptions)
-        .map(
-            id -> {
-              deployments.add(id);
-              coordinator.reports().reportClients(this::load);
-              return verticles.get(0).actualPort();
-            });
+        .map(id -> {
+          deployments.add(id);
+          coordinator.reports().reportClients(this::load);
+          return verticles.get(0).actualPort();
+        });
   }
 
   /**
@@ -212,11 +211,10 @@ public final class HttpService {
         .deployVerticle(
             () -> newVerticle(options, context, limits, address),
             new DeploymentOptions().setInstances(options.loops()))
-        .map(
-            id -> {
-              deployments.add(id);
-              return verticles.getLast().actualPort();
-            });
+        .map(id -> {
+          deployments.add(id);
+          return verticles.getLast().actualPort();
+        });
   }
 
   /**
@@ -234,19 +232,17 @@ public final class HttpService {
     ClientLimits ownLimit = ClientLimits.of(ownGate, ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_MAX);
     return vertx
         .executeBlocking(socket::prepare)
-        .compose(
-            prepared ->
-                vertx.deployVerticle(
-                    newVerticle(
-                        local,
-                        parts.at(ServerContext.Port.ADMIN_SOCKET, /* isLoopback= */ false),
-                        ownLimit,
-                        socket.address())))
-        .compose(
-            id -> {
-              deployments.add(id);
-              return vertx.executeBlocking(socket::publish);
-            })
+        .compose(prepared ->
+            vertx.deployVerticle(
+                newVerticle(
+                    local,
+                    parts.at(ServerContext.Port.ADMIN_SOCKET, /* isLoopback= */ false),
+                    ownLimit,
+                    socket.address())))
+        .compose(id -> {
+          deployments.add(id);
+          return vertx.executeBlocking(socket::publish);
+        })
         .onSuccess(published -> adminSocket = socket)
         .mapEmpty();
   }
@@ -290,13 +286,12 @@ public final class HttpService {
         .transform(refused -> onAllLoops(HttpServerVerticle::announceStop, announceMillisMax))
         .compose(announced -> drain())
         .compose(drained -> Future.join(deployments.stream().map(vertx::undeploy).toList()))
-        .compose(
-            stopped -> {
-              AdminSocket socket = adminSocket;
-              return socket == null
-                  ? Future.succeededFuture()
-                  : vertx.executeBlocking(socket::remove).mapEmpty();
-            });
+        .compose(stopped -> {
+          AdminSocket socket = adminSocket;
+          return socket == null
+              ? Future.succeededFuture()
+              : vertx.executeBlocking(socket::remove).mapEmpty();
+        });
   }
 
   private Future<Void> drain() {

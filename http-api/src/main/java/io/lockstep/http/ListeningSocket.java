@@ -35,10 +35,9 @@ final class ListeningSocket {
     // select. A scheduled task runs after that select, but a plain task can run before it.
     socket
         .close()
-        .addListener(
-            closed -> {
-              var _ = socket.eventLoop().schedule(complete, 0, TimeUnit.MILLISECONDS);
-            });
+        .addListener(closed -> {
+          var _ = socket.eventLoop().schedule(complete, 0, TimeUnit.MILLISECONDS);
+        });
     return refused.future();
   }
 }

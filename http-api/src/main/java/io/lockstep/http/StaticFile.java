@@ -32,17 +32,15 @@ final class StaticFile {
         .loop()
         .context()
         .executeBlocking(source, false)
-        .onSuccess(
-            bytes -> {
-              Buffer buffer = Buffer.buffer(bytes);
-              content = buffer;
-              respond(exchange, buffer);
-            })
-        .onFailure(
-            failure ->
-                exchange.problem(
-                    Problem.of(ProblemCode.INTERNAL, "the page could not be read")
-                        .withOutcome(RequestOutcome.NOT_APPLIED)));
+        .onSuccess(bytes -> {
+          Buffer buffer = Buffer.buffer(bytes);
+          content = buffer;
+          respond(exchange, buffer);
+        })
+        .onFailure(failure ->
+            exchange.problem(
+                Problem.of(ProblemCode.INTERNAL, "the page could not be read")
+                    .withOutcome(RequestOutcome.NOT_APPLIED)));
   }
 
   private void respond(Exchange exchange, Buffer bytes) {

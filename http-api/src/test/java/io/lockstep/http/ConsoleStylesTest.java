@@ -104,17 +104,15 @@ class ConsoleStylesTest {
     Pattern word = Pattern.compile("[\" ]" + component.substring(1) + "[\" $]");
     return files.entrySet().stream()
         .filter(file -> file.getKey().endsWith(".js") && !file.getKey().equals(owner))
-        .filter(
-            file ->
-                CLASS_ATTRIBUTE
-                    .matcher(file.getValue())
-                    .results()
-                    .map(MatchResult::group)
-                    .anyMatch(word.asPredicate()))
-        .map(
-            file ->
-                "%s: %s also uses %s: rename it, or move it to %s"
-                    .formatted(sheet, file.getKey(), component, SHARED))
+        .filter(file ->
+            CLASS_ATTRIBUTE
+                .matcher(file.getValue())
+                .results()
+                .map(MatchResult::group)
+                .anyMatch(word.asPredicate()))
+        .map(file ->
+            "%s: %s also uses %s: rename it, or move it to %s"
+                .formatted(sheet, file.getKey(), component, SHARED))
         .toList();
   }
 

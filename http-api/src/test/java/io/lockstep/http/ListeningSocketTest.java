@@ -30,11 +30,10 @@ class ListeningSocketTest {
       int port =
           vertx
               .createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false))
-              .connectionHandler(
-                  client -> {
-                    listening.accepted(client);
-                    accepted.tryComplete(VertxInternals.channel(client));
-                  })
+              .connectionHandler(client -> {
+                listening.accepted(client);
+                accepted.tryComplete(VertxInternals.channel(client));
+              })
               .requestHandler(request -> request.response().end())
               .listen(0, "127.0.0.1")
               .await()

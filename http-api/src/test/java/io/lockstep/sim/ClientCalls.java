@@ -178,12 +178,11 @@ final class ClientCalls {
       simulation.after(
           chance.delay(WIRE_NANOS),
           () ->
-              service.onThread(
-                  coordinator ->
-                      coordinator.awaitLatch(
-                          latch,
-                          coordinator.clock().nanoTime() + timeout,
-                          new LatchSink(service, once))));
+              service.onThread(coordinator ->
+                  coordinator.awaitLatch(
+                      latch,
+                      coordinator.clock().nanoTime() + timeout,
+                      new LatchSink(service, once))));
     }
   }
 
@@ -220,12 +219,11 @@ final class ClientCalls {
   private void onNode(Coordinator coordinator, Runnable task) {
     for (var simNode : workload.cluster().nodes()) {
       if (simNode.service() instanceof SystemService service) {
-        service.onThread(
-            current -> {
-              if (current == coordinator) {
-                task.run();
-              }
-            });
+        service.onThread(current -> {
+          if (current == coordinator) {
+            task.run();
+          }
+        });
       }
     }
   }
@@ -352,17 +350,16 @@ final class ClientCalls {
       simulation.after(
           chance.delay(WIRE_NANOS),
           () ->
-              service.onThread(
-                  coordinator -> {
-                    LocalState state = coordinator.local();
-                    boolean fresh = state.within(staleMillis);
-                    long age = SystemBug.age(workload.bug(), state.ageNanos());
-                    long at = fresh ? service.trueTimeBefore(age) : -1;
-                    KeyRecord found = fresh ? query.apply(state.view()) : null;
-                    if (!service.isOver()) {
-                      simulation.after(chance.delay(WIRE_NANOS), () -> once.handle(at, found));
-                    }
-                  }));
+              service.onThread(coordinator -> {
+                LocalState state = coordinator.local();
+                boolean fresh = state.within(staleMillis);
+                long age = SystemBug.age(workload.bug(), state.ageNanos());
+                long at = fresh ? service.trueTimeBefore(age) : -1;
+                KeyRecord found = fresh ? query.apply(state.view()) : null;
+                if (!service.isOver()) {
+                  simulation.after(chance.delay(WIRE_NANOS), () -> once.handle(at, found));
+                }
+              }));
     }
   }
 

@@ -213,12 +213,11 @@ class ExtraClientCheckersTest {
   void missingOrRepeatedEventsOfAPeriodAreReported() {
     List<String> details = new ArrayList<>();
     PeriodWitness witness =
-        new PeriodWitness(
-            (holds, property, detail) -> {
-              if (!holds) {
-                details.add(detail);
-              }
-            });
+        new PeriodWitness((holds, property, detail) -> {
+          if (!holds) {
+            details.add(detail);
+          }
+        });
     witness.observe(onceEvent(OnceChange.CLAIMED, 2));
     witness.observe(onceEvent(OnceChange.FREED, 2));
     witness.observe(onceEvent(OnceChange.CLAIMED, 4));

@@ -51,12 +51,11 @@ public final class ScriptedSystem {
       return;
     }
     answer.after(timeoutNanos + RESPONSE_MARGIN, new SubmissionResult.Unknown());
-    process.onThread(
-        coordinator ->
-            coordinator.submit(
-                new Request("client", null, command),
-                coordinator.clock().nanoTime() + timeoutNanos,
-                result -> answer.after(chance.delay(CLIENT_DELAY), result)));
+    process.onThread(coordinator ->
+        coordinator.submit(
+            new Request("client", null, command),
+            coordinator.clock().nanoTime() + timeoutNanos,
+            result -> answer.after(chance.delay(CLIENT_DELAY), result)));
   }
 
   /** The pause of the Java client after this many rounds of failed attempts. */

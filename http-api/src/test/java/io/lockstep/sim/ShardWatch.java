@@ -117,9 +117,8 @@ final class ShardWatch implements WatchConnection.Client {
         case "removed" -> removed = true;
         case "left", "away" -> ended = true;
         case "acquired" ->
-            shards.forEach(
-                shard ->
-                    grants.put(shard, new ShardToken(shard, event.required("token").longValue())));
+            shards.forEach(shard ->
+                grants.put(shard, new ShardToken(shard, event.required("token").longValue())));
         case "moving" ->
             shards.forEach(shard -> moving.add(Objects.requireNonNull(grants.get(shard))));
         case "released", "expired" -> shards.forEach(grants::remove);

@@ -133,10 +133,9 @@ final class ShardWorkload {
     return group != null
         && workers.stream().allMatch(worker -> worker.count() == group.count())
         && IntStream.range(0, group.count())
-            .allMatch(
-                shard ->
-                    workers.stream().anyMatch(worker -> worker.shards().contains(shard))
-                        || workers.stream().noneMatch(worker -> worker.couldRun(shard)));
+            .allMatch(shard ->
+                workers.stream().anyMatch(worker -> worker.shards().contains(shard))
+                    || workers.stream().noneMatch(worker -> worker.couldRun(shard)));
   }
 
   /** Whether the cluster reports a balanced group, and the workers' tasks confirm it. */
@@ -159,9 +158,8 @@ final class ShardWorkload {
       return shards == worker.options.capacity();
     }
     return workers.stream()
-        .allMatch(
-            other ->
-                (other.shards().size() - 1) * worker.options.weight()
-                    < (shards + 1) * other.options.weight());
+        .allMatch(other ->
+            (other.shards().size() - 1) * worker.options.weight()
+                < (shards + 1) * other.options.weight());
   }
 }

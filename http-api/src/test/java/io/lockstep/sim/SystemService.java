@@ -177,11 +177,10 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
   @Override
   public void changeMembership(
       RaftNode<AppliedResult> raft, MembershipChange change, ChangeCompletion completion) {
-    onThread(
-        target -> {
-          long deadline = target.clock().nanoTime() + CHANGE_NANOS;
-          target.changeMembership(change, deadline, completion);
-        });
+    onThread(target -> {
+      long deadline = target.clock().nanoTime() + CHANGE_NANOS;
+      target.changeMembership(change, deadline, completion);
+    });
   }
 
   @Override

@@ -43,11 +43,10 @@ final class SystemTally {
 
   void follow(SimCluster<AppliedResult> cluster) {
     long[] before = new long[cluster.nodes().size()];
-    cluster.observe(
-        (node, status) -> {
-          leaseReads.add(Math.max(0, status.leaseReads() - before[node.index()]));
-          before[node.index()] = status.leaseReads();
-        });
+    cluster.observe((node, status) -> {
+      leaseReads.add(Math.max(0, status.leaseReads() - before[node.index()]));
+      before[node.index()] = status.leaseReads();
+    });
   }
 
   @Override

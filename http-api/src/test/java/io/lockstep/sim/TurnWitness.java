@@ -142,9 +142,8 @@ final class TurnWitness {
     check.holds(
         names.containsAll(request.names())
             && events.stream()
-                .allMatch(
-                    event ->
-                        event.revision() == first.revision() && event.token() == first.token()),
+                .allMatch(event ->
+                    event.revision() == first.revision() && event.token() == first.token()),
         "the locks of one request are granted together",
         request.names() + ": " + events);
     TicketId ticket = new TicketId(lease.index(), lease.nonce());

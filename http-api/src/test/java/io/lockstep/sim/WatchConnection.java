@@ -89,12 +89,11 @@ final class WatchConnection implements WatchOutput {
     simulation.after(
         chance.delay(WIRE_NANOS),
         () ->
-            service.onThread(
-                coordinator -> {
-                  if (!closed) {
-                    service.hub().open(this, WatchFormat.LINES, selection, revision, null);
-                  }
-                }));
+            service.onThread(coordinator -> {
+              if (!closed) {
+                service.hub().open(this, WatchFormat.LINES, selection, revision, null);
+              }
+            }));
   }
 
   /** Requests the present state of a topic and the later events. The node first confirms a read. */
@@ -174,11 +173,10 @@ final class WatchConnection implements WatchOutput {
     }
     bytesInTransit += bytes.length;
     String frame = new String(bytes, StandardCharsets.UTF_8);
-    arrive(
-        () -> {
-          received(frame);
-          consumed(bytes.length);
-        });
+    arrive(() -> {
+      received(frame);
+      consumed(bytes.length);
+    });
   }
 
   /** Passes on each complete line, because a long one arrives in several parts. */

@@ -119,17 +119,15 @@ public final class Main {
   static int run(CommandLine program, String[] arguments, Map<String, String> environment) {
     PrintWriter err = program.getErr();
     program.setParameterExceptionHandler(new UsageErrors(message -> message));
-    program.setExecutionExceptionHandler(
-        (failure, line, parsed) -> {
-          ThreadLimit.exitIfCauseOf(failure);
-          if (failure instanceof StartupException refused) {
-            LogQueue.ofProcess().stop();
-            LogQueue.printLast(
-                err, "lockstep: " + Secrets.hide(String.valueOf(refused.getMessage())));
-            return refused.exitCode().status();
-          }
-          throw failure;
-        });
+    program.setExecutionExceptionHandler((failure, line, parsed) -> {
+      ThreadLimit.exitIfCauseOf(failure);
+      if (failure instanceof StartupException refused) {
+        LogQueue.ofProcess().stop();
+        LogQueue.printLast(err, "lockstep: " + Secrets.hide(String.valueOf(refused.getMessage())));
+        return refused.exitCode().status();
+      }
+      throw failure;
+    });
     List<String> given = List.of(arguments);
     boolean help = given.contains("--help") || given.contains("-h");
     if (!help && !given.isEmpty() && given.getFirst().equals("node")) {

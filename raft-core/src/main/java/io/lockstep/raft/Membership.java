@@ -163,11 +163,10 @@ public record Membership(
   public Membership withAddress(NodeId node, String peer) {
     List<MemberInfo> moved =
         contacts.stream()
-            .map(
-                each ->
-                    each.id().equals(node)
-                        ? new MemberInfo(node, each.storage(), peer, each.client())
-                        : each)
+            .map(each ->
+                each.id().equals(node)
+                    ? new MemberInfo(node, each.storage(), peer, each.client())
+                    : each)
             .toList();
     return new Membership(voters, outgoing, learners, moved, leaseMillis);
   }
@@ -184,11 +183,10 @@ public record Membership(
     List<MemberInfo> members = contacts.stream().filter(contact -> isMember(contact.id())).toList();
     List<Learner> kept =
         learners.stream()
-            .map(
-                learner ->
-                    learner.replaces() == null || isVoter(learner.replaces())
-                        ? learner
-                        : new Learner(learner.id(), false, null))
+            .map(learner ->
+                learner.replaces() == null || isVoter(learner.replaces())
+                    ? learner
+                    : new Learner(learner.id(), false, null))
             .toList();
     return new Membership(voters, outgoing, kept, members, leaseMillis);
   }

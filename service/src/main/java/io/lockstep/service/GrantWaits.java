@@ -135,11 +135,10 @@ final class GrantWaits<W> {
       stepScheduled = true;
       parts
           .service()
-          .execute(
-              () -> {
-                stepScheduled = false;
-                checkStep();
-              });
+          .execute(() -> {
+            stepScheduled = false;
+            checkStep();
+          });
     }
   }
 

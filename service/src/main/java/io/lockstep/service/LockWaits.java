@@ -147,11 +147,10 @@ final class LockWaits implements Sweeper.Task {
   void shutDown() {
     parts
         .service()
-        .execute(
-            () -> {
-              stopping = true;
-              endAll(RequestRefusal.SHUTTING_DOWN);
-            });
+        .execute(() -> {
+          stopping = true;
+          endAll(RequestRefusal.SHUTTING_DOWN);
+        });
   }
 
   /** The acquire command has a result. Called on any thread. */

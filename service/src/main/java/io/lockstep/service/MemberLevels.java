@@ -50,11 +50,10 @@ public final class MemberLevels {
   /** The members that run with {@code --hold-level}. */
   public List<NodeId> holders() {
     return members().stream()
-        .filter(
-            member -> {
-              MemberReport report = reports.current(member);
-              return report != null && report.levelSupport().holdsLevel();
-            })
+        .filter(member -> {
+          MemberReport report = reports.current(member);
+          return report != null && report.levelSupport().holdsLevel();
+        })
         .toList();
   }
 

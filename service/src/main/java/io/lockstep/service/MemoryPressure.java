@@ -65,11 +65,10 @@ final class MemoryPressure {
 
   void sent(Submission submission) {
     if (isRateLimited(submission)) {
-      smallWrites.updateAndGet(
-          last -> {
-            Second second = currentSecond(last);
-            return new Second(second.beginNanos(), second.bytes() + submission.payload.length());
-          });
+      smallWrites.updateAndGet(last -> {
+        Second second = currentSecond(last);
+        return new Second(second.beginNanos(), second.bytes() + submission.payload.length());
+      });
     }
   }
 

@@ -82,14 +82,13 @@ final class RenewalBatcher {
   void add(Proposal proposal, Request request, Renew renew) {
     proposal.queued();
     PendingRenewal pending = new PendingRenewal(proposal, renew, clock.nanoTime());
-    service.execute(
-        () -> {
-          if (isCertainlyAllowed(request)) {
-            addToBatch(pending);
-          } else if (proposal.begin()) {
-            gate.propose(proposal.payload, proposal);
-          }
-        });
+    service.execute(() -> {
+      if (isCertainlyAllowed(request)) {
+        addToBatch(pending);
+      } else if (proposal.begin()) {
+        gate.propose(proposal.payload, proposal);
+      }
+    });
   }
 
   /**

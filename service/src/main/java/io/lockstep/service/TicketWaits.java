@@ -118,11 +118,10 @@ final class TicketWaits implements Sweeper.Task {
   void shutDown() {
     parts
         .service()
-        .execute(
-            () -> {
-              stopping = true;
-              endAll(RequestRefusal.SHUTTING_DOWN);
-            });
+        .execute(() -> {
+          stopping = true;
+          endAll(RequestRefusal.SHUTTING_DOWN);
+        });
   }
 
   private void firstPollCompleted(TicketWait wait, SubmissionResult result) {

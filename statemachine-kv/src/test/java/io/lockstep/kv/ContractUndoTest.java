@@ -50,9 +50,8 @@ class ContractUndoTest {
 
   private static Command putAll(String value, List<String> keys) {
     List<Operation> puts = new ArrayList<>();
-    keys.forEach(
-        key ->
-            puts.add(new Operation.Put(b(key), b(value), "text/plain", new LeaseBinding.Detach())));
+    keys.forEach(key ->
+        puts.add(new Operation.Put(b(key), b(value), "text/plain", new LeaseBinding.Detach())));
     return new Command.Txn(new Transaction(List.of(), puts, null), List.of());
   }
 

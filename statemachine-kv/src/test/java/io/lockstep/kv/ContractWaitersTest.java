@@ -266,11 +266,10 @@ class ContractWaitersTest {
     for (long revision = token + 1; revision <= cluster.revision(); revision++) {
       assertTrue(
           cluster.events(revision).stream()
-              .noneMatch(
-                  event ->
-                      event instanceof Event.OfLock lock
-                          && second.equals(lock.lease())
-                          && lock.change() == Event.LockChange.ACQUIRED),
+              .noneMatch(event ->
+                  event instanceof Event.OfLock lock
+                      && second.equals(lock.lease())
+                      && lock.change() == Event.LockChange.ACQUIRED),
           "the ended lease never held the lock");
     }
   }

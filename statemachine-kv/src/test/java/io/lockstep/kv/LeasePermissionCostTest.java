@@ -142,15 +142,14 @@ class LeasePermissionCostTest {
 
   @Test
   void countOfReadableKeysCostsTheSameWithManyPermissions() {
-    assertNoGrowth(
-        size -> {
-          Holder holder = new Holder(Level.SECOND).withPermissions("a/", size).withKeys("a/", 2);
-          KvView view = holder.users.cluster.view();
-          return () -> {
-            for (int i = 0; i < REPEATS; i++) {
-              assertEquals(2, view.lease(holder.lease, 0, holder.authorization()).keyCount());
-            }
-          };
-        });
+    assertNoGrowth(size -> {
+      Holder holder = new Holder(Level.SECOND).withPermissions("a/", size).withKeys("a/", 2);
+      KvView view = holder.users.cluster.view();
+      return () -> {
+        for (int i = 0; i < REPEATS; i++) {
+          assertEquals(2, view.lease(holder.lease, 0, holder.authorization()).keyCount());
+        }
+      };
+    });
   }
 }

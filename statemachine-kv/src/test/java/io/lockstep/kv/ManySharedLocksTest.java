@@ -78,65 +78,57 @@ class ManySharedLocksTest {
 
   @Test
   void acquireAndReleaseCostTheSameWithManyLocks() {
-    assertSameWork(
-        holder -> {
-          for (int i = 0; i < 50; i++) {
-            share(holder.cluster, "other", holder.lease);
-            holder.cluster.apply(
-                LockReleased.class, new LockRelease(b("other"), new ByLease(holder.lease)));
-          }
-        });
+    assertSameWork(holder -> {
+      for (int i = 0; i < 50; i++) {
+        share(holder.cluster, "other", holder.lease);
+        holder.cluster.apply(
+            LockReleased.class, new LockRelease(b("other"), new ByLease(holder.lease)));
+      }
+    });
   }
 
   @Test
   void renewalCostsTheSameWithManyLocks() {
-    assertSameWork(
-        holder -> {
-          for (int i = 0; i < 50; i++) {
-            holder.cluster.after(1).renewLease(holder.lease);
-          }
-        });
+    assertSameWork(holder -> {
+      for (int i = 0; i < 50; i++) {
+        holder.cluster.after(1).renewLease(holder.lease);
+      }
+    });
   }
 
   @Test
   void bulkRenewalThatRepeatsTheLeaseCostsTheSameWithManyLocks() {
-    assertSameWork(
-        holder -> {
-          Renew renew = new Renew(Collections.nCopies(10_000, new OfLease(holder.lease)));
-          assertEquals(
-              10_000, holder.cluster.after(1).apply(Renewed.class, renew).results().size());
-        });
+    assertSameWork(holder -> {
+      Renew renew = new Renew(Collections.nCopies(10_000, new OfLease(holder.lease)));
+      assertEquals(10_000, holder.cluster.after(1).apply(Renewed.class, renew).results().size());
+    });
   }
 
   /** The leader reads the remaining time of each lease in a bulk renewal. */
   @Test
   void readOfTheRemainingTimeCostsTheSameWithManyLocks() {
-    assertSameWork(
-        holder -> {
-          for (int i = 0; i < 1_000; i++) {
-            assertEquals(
-                TTL_MILLIS, holder.cluster.view().lease(holder.lease, 0).expiresInMillis());
-          }
-        });
+    assertSameWork(holder -> {
+      for (int i = 0; i < 1_000; i++) {
+        assertEquals(TTL_MILLIS, holder.cluster.view().lease(holder.lease, 0).expiresInMillis());
+      }
+    });
   }
 
   @Test
   void expiryCostsTheSameForEachLock() {
-    assertNoGrowth(
-        holder -> {
-          long bytes = Allocations.of(() -> holder.cluster.after(TTL_MILLIS + 1).tick());
-          assertNull(holder.cluster.view().lease(holder.lease, 0));
-          return bytes / holder.locks;
-        });
+    assertNoGrowth(holder -> {
+      long bytes = Allocations.of(() -> holder.cluster.after(TTL_MILLIS + 1).tick());
+      assertNull(holder.cluster.view().lease(holder.lease, 0));
+      return bytes / holder.locks;
+    });
   }
 
   @Test
   void snapshotLoadCostsTheSameForEachLock() {
-    assertNoGrowth(
-        holder -> {
-          List<Bytes> chunks = Chunks.of(holder.cluster.machine);
-          return Allocations.of(() -> Chunks.restored(chunks)) / holder.locks;
-        });
+    assertNoGrowth(holder -> {
+      List<Bytes> chunks = Chunks.of(holder.cluster.machine);
+      return Allocations.of(() -> Chunks.restored(chunks)) / holder.locks;
+    });
   }
 
   @Test
@@ -156,11 +148,10 @@ class ManySharedLocksTest {
     }
     LockAcquire wanted = TestMachine.acquire("lock-0", cluster.lease(TTL_MILLIS), 0);
     cluster.apply(LockHeld.class, wanted);
-    return Allocations.of(
-        () -> {
-          for (int i = 0; i < 100; i++) {
-            cluster.apply(LockHeld.class, wanted);
-          }
-        });
+    return Allocations.of(() -> {
+      for (int i = 0; i < 100; i++) {
+        cluster.apply(LockHeld.class, wanted);
+      }
+    });
   }
 }

@@ -94,10 +94,8 @@ class QuotaRandomTest {
 
     void play() throws IOException {
       administer(new Command.RaiseLevel(Level.NEWEST));
-      USERS.forEach(
-          user ->
-              administer(
-                  new Command.ChangeAccess(0, new AccessChange.PutUser(user, List.of(), null))));
+      USERS.forEach(user ->
+          administer(new Command.ChangeAccess(0, new AccessChange.PutUser(user, List.of(), null))));
       for (int i = 1; i <= 2_000; i++) {
         now += generator.pauseMillis();
         if (random.nextInt(15) == 0) {

@@ -69,9 +69,8 @@ class ShardLivenessRandomTest {
             AssertionError.class,
             () ->
                 IntStream.range(0, SEEDS)
-                    .forEach(
-                        seed ->
-                            new Run(seed, new PlantedKvRules.FailedShardStays(), false).play()));
+                    .forEach(seed ->
+                        new Run(seed, new PlantedKvRules.FailedShardStays(), false).play()));
     assertTrue(error.getMessage().contains("is worked on"), error::getMessage);
   }
 

@@ -125,9 +125,8 @@ final class StateShapes {
         i -> {
           List<Operation> puts =
               IntStream.range(64 * i, 64 * i + 64)
-                  .<Operation>mapToObj(
-                      key ->
-                          new Operation.Put(b(id(key)), Bytes.EMPTY, "", new LeaseBinding.Detach()))
+                  .<Operation>mapToObj(key ->
+                      new Operation.Put(b(id(key)), Bytes.EMPTY, "", new LeaseBinding.Detach()))
                   .toList();
           return new Command.Txn(new Transaction(List.of(), puts, null), List.of());
         });

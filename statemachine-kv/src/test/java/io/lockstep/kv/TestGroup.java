@@ -115,12 +115,10 @@ final class TestGroup {
         .filter(log::contains)
         .mapToObj(log::at)
         .flatMap(revision -> revision.events().stream())
-        .mapToInt(
-            event ->
-                event instanceof Event.OfShard change
-                        && change.change() == Event.ShardChange.ACQUIRED
-                    ? change.shards().size()
-                    : 0)
+        .mapToInt(event ->
+            event instanceof Event.OfShard change && change.change() == Event.ShardChange.ACQUIRED
+                ? change.shards().size()
+                : 0)
         .sum();
   }
 

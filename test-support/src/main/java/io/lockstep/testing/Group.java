@@ -68,10 +68,9 @@ public enum Group {
     return Arrays.stream(values())
         .filter(group -> group.toString().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "there is no group '" + name + "': name one of " + List.of(values())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "there is no group '" + name + "': name one of " + List.of(values())));
   }
 
   /** Returns the group of a test, or of a class if the method is null. */

@@ -54,13 +54,12 @@ public final class RunSummary {
       testsByReason.computeIfAbsent(skip.reason(), reason -> new TreeSet<>()).add(skip.test());
     }
     out.println(skips.isEmpty() ? "No test was skipped." : "These tests were skipped:");
-    testsByReason.forEach(
-        (reason, tests) -> {
-          List<String> names = new ArrayList<>(tests.stream().limit(NAMES_PER_REASON_MAX).toList());
-          if (tests.size() > names.size()) {
-            names.add("and " + (tests.size() - names.size()) + " more");
-          }
-          out.println("  " + reason + ": " + String.join(", ", names));
-        });
+    testsByReason.forEach((reason, tests) -> {
+      List<String> names = new ArrayList<>(tests.stream().limit(NAMES_PER_REASON_MAX).toList());
+      if (tests.size() > names.size()) {
+        names.add("and " + (tests.size() - names.size()) + " more");
+      }
+      out.println("  " + reason + ": " + String.join(", ", names));
+    });
   }
 }

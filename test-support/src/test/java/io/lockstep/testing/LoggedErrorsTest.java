@@ -34,12 +34,11 @@ class LoggedErrorsTest {
   void errorOfABackgroundThreadNamesTheRunningTests() throws InterruptedException {
     LoggedErrors.Scope inner = LoggedErrors.OF_THIS_JVM.begin("inner", List.of());
     Thread.ofPlatform()
-        .start(
-            () -> {
-              LoggerFactory.getLogger("io.lockstep.http.Any").warn("slow");
-              LoggerFactory.getLogger("org.apache.zookeeper.Any").error("not ours");
-              LoggerFactory.getLogger("io.lockstep.http.Any").error("broken");
-            })
+        .start(() -> {
+          LoggerFactory.getLogger("io.lockstep.http.Any").warn("slow");
+          LoggerFactory.getLogger("org.apache.zookeeper.Any").error("not ours");
+          LoggerFactory.getLogger("io.lockstep.http.Any").error("broken");
+        })
         .join();
     assertEquals(
         List.of(

@@ -82,11 +82,10 @@ public final class ZooKeeperService {
       HttpLoop loop, SocketAddress address, @Nullable ClientPortTls tls, boolean isLoopback) {
     Promise<Integer> listening = Promise.promise();
     loop.context()
-        .runOnContext(
-            _ ->
-                new PortListener(loop, parts, http.connectionLimit(), tls, isLoopback)
-                    .listen(address)
-                    .onComplete(listening));
+        .runOnContext(_ ->
+            new PortListener(loop, parts, http.connectionLimit(), tls, isLoopback)
+                .listen(address)
+                .onComplete(listening));
     return listening.future();
   }
 

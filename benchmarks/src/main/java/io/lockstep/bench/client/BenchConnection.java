@@ -79,22 +79,20 @@ final class BenchConnection {
    */
   Future<Void> stream(String method, String path, String body, Handler<Buffer> pieces) {
     Promise<Void> begun = Promise.promise();
-    socket.handler(
-        piece -> {
-          if (!begun.future().isComplete()) {
-            if (piece.toString().startsWith("HTTP/1.1 200 ")) {
-              begun.complete();
-            } else {
-              begun.fail("expected a stream, received: " + piece);
-            }
-          }
-          pieces.handle(piece);
-        });
-    socket.closeHandler(
-        closed -> {
-          begun.tryFail(node + " closed the connection");
-          onEnd.run();
-        });
+    socket.handler(piece -> {
+      if (!begun.future().isComplete()) {
+        if (piece.toString().startsWith("HTTP/1.1 200 ")) {
+          begun.complete();
+        } else {
+          begun.fail("expected a stream, received: " + piece);
+        }
+      }
+      pieces.handle(piece);
+    });
+    socket.closeHandler(closed -> {
+      begun.tryFail(node + " closed the connection");
+      onEnd.run();
+    });
     socket.write(
         request(method, path, body, "Accept: application/x-ndjson\r\nConnection: close\r\n"));
     return begun.future();

@@ -60,17 +60,15 @@ public final class EtcdClient implements ClusterClient {
   @Override
   public Future<Void> lock(String name) {
     return lease()
-        .compose(
-            id ->
-                calls.send(
-                    "POST",
-                    "/v3/lock/lock",
-                    "{\"name\":\"" + base64(name) + "\",\"lease\":\"" + id + "\"}"))
-        .compose(
-            held -> {
-              String key = held.json().path("key").asText();
-              return calls.send("POST", "/v3/lock/unlock", "{\"key\":\"" + key + "\"}");
-            })
+        .compose(id ->
+            calls.send(
+                "POST",
+                "/v3/lock/lock",
+                "{\"name\":\"" + base64(name) + "\",\"lease\":\"" + id + "\"}"))
+        .compose(held -> {
+          String key = held.json().path("key").asText();
+          return calls.send("POST", "/v3/lock/unlock", "{\"key\":\"" + key + "\"}");
+        })
         .mapEmpty();
   }
 
@@ -90,15 +88,14 @@ public final class EtcdClient implements ClusterClient {
     return calls
         .send("POST", "/v3/kv/txn", txn)
         .map(RawResponse::json)
-        .compose(
-            result -> {
-              if (result.path("succeeded").asBoolean()) {
-                lastId++;
-                return Future.succeededFuture();
-              }
-              lastId = result.at("/responses/0/response_range/kvs/0/version").asLong();
-              return nextId();
-            });
+        .compose(result -> {
+          if (result.path("succeeded").asBoolean()) {
+            lastId++;
+            return Future.succeededFuture();
+          }
+          lastId = result.at("/responses/0/response_range/kvs/0/version").asLong();
+          return nextId();
+        });
   }
 
   @Override

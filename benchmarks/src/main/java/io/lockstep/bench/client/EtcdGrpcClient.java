@@ -75,11 +75,10 @@ public final class EtcdGrpcClient {
   /** Reads a key, and fails unless the response is longer than this client's values. */
   public Future<Void> get(ByteString key) {
     return call("/etcdserverpb.KV/Range", RangeRequest.newBuilder().setKey(key).build())
-        .compose(
-            body ->
-                body.length() > value.length
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(new IOException("the response has no value")));
+        .compose(body ->
+            body.length() > value.length
+                ? Future.succeededFuture()
+                : Future.failedFuture(new IOException("the response has no value")));
   }
 
   /** Reads random keys in one transaction, and fails unless each has a value. */
@@ -128,25 +127,23 @@ public final class EtcdGrpcClient {
             .appendInt(message.getSerializedSize())
             .appendBytes(message.toByteArray());
     return http.request(HttpMethod.POST, port, "127.0.0.1", method)
-        .compose(
-            request ->
-                request
-                    .putHeader("content-type", "application/grpc")
-                    .putHeader("te", "trailers")
-                    .send(framed)
-                    .compose(EtcdGrpcClient::bodyOfSuccess));
+        .compose(request ->
+            request
+                .putHeader("content-type", "application/grpc")
+                .putHeader("te", "trailers")
+                .send(framed)
+                .compose(EtcdGrpcClient::bodyOfSuccess));
   }
 
   private static Future<Buffer> bodyOfSuccess(HttpClientResponse response) {
     return response
         .body()
-        .compose(
-            body -> {
-              String status = response.getTrailer("grpc-status");
-              return "0".equals(status)
-                  ? Future.succeededFuture(body)
-                  : Future.failedFuture(new IOException("gRPC status " + status));
-            });
+        .compose(body -> {
+          String status = response.getTrailer("grpc-status");
+          return "0".equals(status)
+              ? Future.succeededFuture(body)
+              : Future.failedFuture(new IOException("gRPC status " + status));
+        });
   }
 
   private static <M> M parse(Parser<M> parser, Buffer body) {

@@ -84,14 +84,13 @@ public final class HttpCalls {
     }
     Promise<RawResponse> expected = Promise.promise();
     response = expected;
-    request.accept(
-        answer -> {
-          if (answer.succeeded()) {
-            expected.tryComplete(answer);
-          } else {
-            expected.tryFail(new IOException("status " + answer.status() + ": " + answer.body()));
-          }
-        });
+    request.accept(answer -> {
+      if (answer.succeeded()) {
+        expected.tryComplete(answer);
+      } else {
+        expected.tryFail(new IOException("status " + answer.status() + ": " + answer.body()));
+      }
+    });
     return expected.future();
   }
 

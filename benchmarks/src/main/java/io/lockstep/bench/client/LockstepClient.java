@@ -64,11 +64,10 @@ public final class LockstepClient implements ClusterClient {
     String path = "/v1/locks/" + name;
     return calls
         .send("POST", path + ":acquire", "{" + leaseField + ",\"wait\":\"60s\"}")
-        .compose(
-            grant -> {
-              long token = grant.json().path("token").asLong();
-              return calls.send("POST", path + ":release", "{\"token\":" + token + "}");
-            })
+        .compose(grant -> {
+          long token = grant.json().path("token").asLong();
+          return calls.send("POST", path + ":release", "{\"token\":" + token + "}");
+        })
         .mapEmpty();
   }
 
@@ -95,11 +94,10 @@ public final class LockstepClient implements ClusterClient {
     return createLeases(LEASES_PER_REQUEST)
         .map(ignored -> "{\"ids\":[\"" + String.join("\",\"", leases) + "\"]}")
         .compose(ids -> calls.send("POST", "/v1/leases:renew", ids))
-        .compose(
-            answer ->
-                answer.json().findValues("expires_in_ms").size() == leases.size()
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(new IOException("not all renewed: " + answer.body())));
+        .compose(answer ->
+            answer.json().findValues("expires_in_ms").size() == leases.size()
+                ? Future.succeededFuture()
+                : Future.failedFuture(new IOException("not all renewed: " + answer.body())));
   }
 
   /** Creates leases until the client has {@code count}. */

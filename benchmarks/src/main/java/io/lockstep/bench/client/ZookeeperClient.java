@@ -60,14 +60,12 @@ public final class ZookeeperClient implements ClusterClient {
     Watcher events =
         event -> {
           if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-            loop.runOnContext(
-                ignored ->
-                    session
-                        .future()
-                        .onSuccess(
-                            opened ->
-                                connected.tryComplete(
-                                    new ZookeeperClient(loop, node, opened, valueBytes, reads))));
+            loop.runOnContext(ignored ->
+                session
+                    .future()
+                    .onSuccess(opened ->
+                        connected.tryComplete(
+                            new ZookeeperClient(loop, node, opened, valueBytes, reads))));
           }
         };
     try {
@@ -80,14 +78,13 @@ public final class ZookeeperClient implements ClusterClient {
 
   /** Completes {@code done} on the event loop. */
   private void end(Promise<Void> done, int code) {
-    loop.runOnContext(
-        ignored -> {
-          if (code == Code.OK.intValue()) {
-            done.tryComplete();
-          } else {
-            done.tryFail(KeeperException.create(Code.get(code)));
-          }
-        });
+    loop.runOnContext(ignored -> {
+      if (code == Code.OK.intValue()) {
+        done.tryComplete();
+      } else {
+        done.tryFail(KeeperException.create(Code.get(code)));
+      }
+    });
   }
 
   @Override
@@ -246,16 +243,15 @@ public final class ZookeeperClient implements ClusterClient {
   @Override
   public void close() {
     CuratorFramework used = curator;
-    Thread.startVirtualThread(
-        () -> {
-          if (used != null) {
-            used.close();
-          }
-          try {
-            zookeeper.close();
-          } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      if (used != null) {
+        used.close();
+      }
+      try {
+        zookeeper.close();
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    });
   }
 }

@@ -135,15 +135,13 @@ public final class EtcdCluster implements Cluster {
   @Override
   public Future<Boolean> isLeader(Vertx vertx, int node) {
     return HttpCalls.connect(vertx, clientPort(node), null)
-        .compose(
-            calls ->
-                calls
-                    .send("POST", "/v3/maintenance/status", "{}")
-                    .map(
-                        status -> {
-                          JsonNode member = status.json().path("header").path("member_id");
-                          return member.asText().equals(status.json().path("leader").asText());
-                        })
-                    .onComplete(ignored -> calls.close()));
+        .compose(calls ->
+            calls
+                .send("POST", "/v3/maintenance/status", "{}")
+                .map(status -> {
+                  JsonNode member = status.json().path("header").path("member_id");
+                  return member.asText().equals(status.json().path("leader").asText());
+                })
+                .onComplete(ignored -> calls.close()));
   }
 }

@@ -179,11 +179,10 @@ public final class LockstepCluster implements Cluster {
       return Future.succeededFuture();
     }
     return HttpCalls.connect(vertx, directory.resolve("admin.sock"))
-        .compose(
-            calls ->
-                calls
-                    .send("PUT", "/v1/users/" + USER, "{\"roles\":[\"root\"]}")
-                    .onComplete(ignored -> calls.close()));
+        .compose(calls ->
+            calls
+                .send("PUT", "/v1/users/" + USER, "{\"roles\":[\"root\"]}")
+                .onComplete(ignored -> calls.close()));
   }
 
   /** Opens a connection to a node. Call on the event loop. */
@@ -200,20 +199,17 @@ public final class LockstepCluster implements Cluster {
   /** Connects a client that sends {@code token} with its puts and gets, unless that is empty. */
   public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes, String token) {
     return open(vertx, node)
-        .map(
-            calls ->
-                new LockstepClient(
-                    calls, valueBytes, System.nanoTime(), ClusterClient.KEYS, token));
+        .map(calls ->
+            new LockstepClient(calls, valueBytes, System.nanoTime(), ClusterClient.KEYS, token));
   }
 
   @Override
   public Future<Boolean> isLeader(Vertx vertx, int node) {
     return open(vertx, node)
-        .compose(
-            calls ->
-                calls
-                    .send("GET", "/v1/cluster", "")
-                    .map(state -> state.json().path("leader").asText().equals(id(node)))
-                    .onComplete(ignored -> calls.close()));
+        .compose(calls ->
+            calls
+                .send("GET", "/v1/cluster", "")
+                .map(state -> state.json().path("leader").asText().equals(id(node)))
+                .onComplete(ignored -> calls.close()));
   }
 }

@@ -118,19 +118,17 @@ public final class RunningCluster implements AutoCloseable {
 
   private boolean completes(int node, Function<ClusterClient, Future<Void>> probe) {
     try {
-      await(
-          () ->
-              cluster
-                  .acceptsClients(vertx, node)
-                  .compose(ignored -> admitClients(node))
-                  .compose(ignored -> cluster.connect(vertx, node, VALUE_BYTES))
-                  .compose(
-                      client ->
-                          probe
-                              .apply(client)
-                              .timeout(1, TimeUnit.SECONDS)
-                              .onComplete(ignored -> client.close()))
-                  .timeout(2, TimeUnit.SECONDS));
+      await(() ->
+          cluster
+              .acceptsClients(vertx, node)
+              .compose(ignored -> admitClients(node))
+              .compose(ignored -> cluster.connect(vertx, node, VALUE_BYTES))
+              .compose(client ->
+                  probe
+                      .apply(client)
+                      .timeout(1, TimeUnit.SECONDS)
+                      .onComplete(ignored -> client.close()))
+              .timeout(2, TimeUnit.SECONDS));
       return true;
     } catch (CompletionException notReady) {
       return false;
@@ -163,11 +161,9 @@ public final class RunningCluster implements AutoCloseable {
 
   /** Runs a step on the event loop, and waits for its result. A step that throws fails. */
   public <T> T await(Supplier<Future<T>> step) {
-    return Future.<T>future(
-            result ->
-                loop.runOnContext(
-                    ignored ->
-                        Future.succeededFuture().compose(begun -> step.get()).onComplete(result)))
+    return Future.<T>future(result ->
+            loop.runOnContext(ignored ->
+                Future.succeededFuture().compose(begun -> step.get()).onComplete(result)))
         .toCompletionStage()
         .toCompletableFuture()
         .join();
@@ -206,14 +202,13 @@ public final class RunningCluster implements AutoCloseable {
     while (clients.size() < count) {
       int from = clients.size();
       List<Future<C>> next =
-          await(
-              () -> {
-                List<Future<C>> opened =
-                    IntStream.range(from, Math.min(count, from + CONNECTIONS_AT_ONCE))
-                        .mapToObj(connection)
-                        .toList();
-                return Future.all(opened).map(ignored -> opened);
-              });
+          await(() -> {
+            List<Future<C>> opened =
+                IntStream.range(from, Math.min(count, from + CONNECTIONS_AT_ONCE))
+                    .mapToObj(connection)
+                    .toList();
+            return Future.all(opened).map(ignored -> opened);
+          });
       next.forEach(client -> clients.add(client.result()));
     }
     return clients;
@@ -242,11 +237,10 @@ public final class RunningCluster implements AutoCloseable {
 
     @Override
     public void close() {
-      await(
-          () -> {
-            all.forEach(ClusterClient::close);
-            return Future.succeededFuture();
-          });
+      await(() -> {
+        all.forEach(ClusterClient::close);
+        return Future.succeededFuture();
+      });
     }
   }
 

@@ -144,14 +144,13 @@ public final class ZookeeperCluster implements Cluster {
     return vertx
         .createNetClient()
         .connect(port, "127.0.0.1")
-        .compose(
-            socket -> {
-              Promise<String> answered = Promise.promise();
-              Buffer text = Buffer.buffer();
-              socket.exceptionHandler(answered::tryFail);
-              socket.handler(text::appendBuffer);
-              socket.closeHandler(closed -> answered.tryComplete(text.toString()));
-              return socket.write("srvr").compose(written -> answered.future());
-            });
+        .compose(socket -> {
+          Promise<String> answered = Promise.promise();
+          Buffer text = Buffer.buffer();
+          socket.exceptionHandler(answered::tryFail);
+          socket.handler(text::appendBuffer);
+          socket.closeHandler(closed -> answered.tryComplete(text.toString()));
+          return socket.write("srvr").compose(written -> answered.future());
+        });
   }
 }

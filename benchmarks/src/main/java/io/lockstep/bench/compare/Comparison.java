@@ -149,13 +149,12 @@ public final class Comparison {
   private void measureRestarts() throws IOException {
     try (StartedClusters started = new StartedClusters()) {
       Map<Cluster, RunningCluster> filled =
-          started.prepareEach(
-              running -> {
-                try (NodeProcesses _ = running.nodes) {
-                  running.fill(0, effort.keys());
-                }
-                report.note(running.cluster.product() + " has its keys for the restarts");
-              });
+          started.prepareEach(running -> {
+            try (NodeProcesses _ = running.nodes) {
+              running.fill(0, effort.keys());
+            }
+            report.note(running.cluster.product() + " has its keys for the restarts");
+          });
       inRounds(
           "restart",
           List.copyOf(filled.keySet()),

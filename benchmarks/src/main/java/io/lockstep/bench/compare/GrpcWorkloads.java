@@ -48,13 +48,12 @@ public record GrpcWorkloads(RunningCluster running) implements Workloads {
     List<Integer> ports = running.cluster.clientPorts();
     List<EtcdGrpcClient> clients =
         IntStream.range(0, Math.max(count, ports.size()))
-            .mapToObj(
-                i ->
-                    new EtcdGrpcClient(
-                        http,
-                        ports.get(i % ports.size()),
-                        RunningCluster.VALUE_BYTES,
-                        System.nanoTime()))
+            .mapToObj(i ->
+                new EtcdGrpcClient(
+                    http,
+                    ports.get(i % ports.size()),
+                    RunningCluster.VALUE_BYTES,
+                    System.nanoTime()))
             .toList();
     Runnable disconnect = () -> running.await(http::close);
     return count == 1

@@ -99,11 +99,10 @@ public final class LibraryProcess implements AutoCloseable {
     var _ =
         inTime
             .orTimeout(seconds, TimeUnit.SECONDS)
-            .exceptionally(
-                late -> {
-                  process.destroyForcibly();
-                  return null;
-                });
+            .exceptionally(late -> {
+              process.destroyForcibly();
+              return null;
+            });
     return inTime;
   }
 }

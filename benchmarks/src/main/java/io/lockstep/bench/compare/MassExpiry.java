@@ -95,9 +95,8 @@ final class MassExpiry {
         running
             .vertx
             .timer(WARMUP_SECONDS * 1_000 + POLL_MILLIS)
-            .compose(
-                ignored ->
-                    Future.all(nodes.stream().map(node -> awaitKeys(node, otherKeys)).toList()));
+            .compose(ignored ->
+                Future.all(nodes.stream().map(node -> awaitKeys(node, otherKeys)).toList()));
     int[] count = {0};
     Plan<ClusterClient> plan =
         new Plan<>(
@@ -107,18 +106,16 @@ final class MassExpiry {
             WARMUP_SECONDS,
             SECONDS_MAX);
     return OperationLoop.runUntil(running.vertx, plan, running.nodes::cpuMicros, gone)
-        .compose(
-            result ->
-                gone.failed() ? Future.failedFuture(gone.cause()) : Future.succeededFuture(result));
+        .compose(result ->
+            gone.failed() ? Future.failedFuture(gone.cause()) : Future.succeededFuture(result));
   }
 
   private Future<Void> awaitKeys(HttpCalls node, long atMost) {
     return keys(node)
-        .compose(
-            keys ->
-                keys <= atMost
-                    ? Future.succeededFuture()
-                    : running.vertx.timer(POLL_MILLIS).compose(ignored -> awaitKeys(node, atMost)));
+        .compose(keys ->
+            keys <= atMost
+                ? Future.succeededFuture()
+                : running.vertx.timer(POLL_MILLIS).compose(ignored -> awaitKeys(node, atMost)));
   }
 
   private static Future<Long> keysOnce(HttpCalls node) {

@@ -51,11 +51,10 @@ record Rounds(Path data, Set<Work> works, Report report) {
     try (Clients clients = running.connect(512, RunningCluster.VALUE_BYTES, others)) {
       Plan<ClusterClient> plan = new Plan<>(clients.all, ClusterClient::put, 200, 1, 5);
       Measurement result =
-          running.await(
-              () -> {
-                running.vertx.setTimer(2_000, ignored -> running.nodes.kill(leader));
-                return OperationLoop.run(running.vertx, plan, () -> 0);
-              });
+          running.await(() -> {
+            running.vertx.setTimer(2_000, ignored -> running.nodes.kill(leader));
+            return OperationLoop.run(running.vertx, plan, () -> 0);
+          });
       return new Figure(result.longestGapMillis(), "");
     }
   }

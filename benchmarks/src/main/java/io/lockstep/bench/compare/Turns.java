@@ -77,11 +77,10 @@ final class Turns {
       }
       Workload.alternate(List.copyOf(workloads.values()), effort.turns(), effort.seconds());
       for (Work row : work.rows()) {
-        workloads.forEach(
-            (column, workload) ->
-                report.attempt(
-                    effort.describe(row) + "; " + column,
-                    () -> report.add(row, column, workload.figure(row.statistic))));
+        workloads.forEach((column, workload) ->
+            report.attempt(
+                effort.describe(row) + "; " + column,
+                () -> report.add(row, column, workload.figure(row.statistic))));
       }
     } finally {
       workloads.values().forEach(Workload::close);

@@ -42,12 +42,9 @@ final class WatchLatencies {
   Future<?> watch(List<ClusterClient> watchers) {
     return writer
         .publish(Long.toString(System.nanoTime()))
-        .compose(
-            ignored ->
-                Future.all(
-                    watchers.stream()
-                        .map(one -> one.watch(this::delivered, this::ended))
-                        .toList()));
+        .compose(ignored ->
+            Future.all(
+                watchers.stream().map(one -> one.watch(this::delivered, this::ended)).toList()));
   }
 
   /**
@@ -108,11 +105,10 @@ final class WatchLatencies {
       return lastValueDelivered
           .future()
           .timeout(LAST_EVENTS_SECONDS, TimeUnit.SECONDS)
-          .recover(
-              late ->
-                  Future.failedFuture(
-                      "only %d of %d watchers got the last value within %d s"
-                          .formatted(watchersWithLastValue, WATCHERS, LAST_EVENTS_SECONDS)));
+          .recover(late ->
+              Future.failedFuture(
+                  "only %d of %d watchers got the last value within %d s"
+                      .formatted(watchersWithLastValue, WATCHERS, LAST_EVENTS_SECONDS)));
     }
 
     private Future<Void> publish(long dueNanos) {

@@ -81,12 +81,11 @@ final class MemberCosts {
   private List<Work> work() throws IOException {
     List<String> sockets = Commands.run("ss", "--tcp", "--info", "--processes", "--oneline");
     return running.allNodes().stream()
-        .map(
-            node ->
-                new Work(
-                    nodes.cpuMicros(node),
-                    sentBytes(sockets, nodes.pid(node)),
-                    nodes.writtenBytes(node)))
+        .map(node ->
+            new Work(
+                nodes.cpuMicros(node),
+                sentBytes(sockets, nodes.pid(node)),
+                nodes.writtenBytes(node)))
         .toList();
   }
 

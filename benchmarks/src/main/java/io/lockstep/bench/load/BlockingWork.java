@@ -12,15 +12,14 @@ public interface BlockingWork {
   /** Runs the work in a virtual thread of its own. The result completes on {@code loop}. */
   static Future<Void> start(Context loop, BlockingWork work) {
     Promise<Void> done = Promise.promise();
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            work.run();
-            loop.runOnContext(ignored -> done.tryComplete());
-          } catch (Exception e) {
-            loop.runOnContext(ignored -> done.tryFail(e));
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        work.run();
+        loop.runOnContext(ignored -> done.tryComplete());
+      } catch (Exception e) {
+        loop.runOnContext(ignored -> done.tryFail(e));
+      }
+    });
     return done.future();
   }
 }

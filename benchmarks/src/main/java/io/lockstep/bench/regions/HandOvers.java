@@ -45,11 +45,10 @@ final class HandOvers {
     return cycles
         .get(waiter)
         .get()
-        .compose(
-            released -> {
-              recordRelease(waiter);
-              return measured < count ? repeat(waiter) : Future.succeededFuture();
-            });
+        .compose(released -> {
+          recordRelease(waiter);
+          return measured < count ? repeat(waiter) : Future.succeededFuture();
+        });
   }
 
   private void recordRelease(int waiter) {

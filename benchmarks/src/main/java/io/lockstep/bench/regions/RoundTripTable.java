@@ -33,14 +33,13 @@ final class RoundTripTable {
     StringBuilder table = new StringBuilder("| Round trips, at the leader / at a follower |");
     products.forEach(product -> table.append(' ').append(product).append(" |"));
     table.append(" Limit |\n| --- |").append(" ---: |".repeat(products.size() + 1)).append('\n');
-    cells.forEach(
-        (row, figures) -> {
-          table.append("| ").append(row.label).append(" |");
-          for (String product : products) {
-            table.append(figures.containsKey(product) ? " " + figures.get(product) + " |" : " |");
-          }
-          table.append(" " + row.limitAtLeader + " / " + row.limitAtFollower + " |\n");
-        });
+    cells.forEach((row, figures) -> {
+      table.append("| ").append(row.label).append(" |");
+      for (String product : products) {
+        table.append(figures.containsKey(product) ? " " + figures.get(product) + " |" : " |");
+      }
+      table.append(" " + row.limitAtLeader + " / " + row.limitAtFollower + " |\n");
+    });
     return table.toString();
   }
 }

@@ -44,14 +44,10 @@ final class Checks {
         "{\"key\":\"%s\",\"range_end\":\"%s\",\"count_only\":true}"
             .formatted(EtcdClient.base64(from), EtcdClient.base64(end));
     return running
-        .await(
-            () ->
-                HttpCalls.connect(running.vertx, running.cluster.clientPort(node), null)
-                    .compose(
-                        calls ->
-                            calls
-                                .send("POST", "/v3/kv/range", range)
-                                .onComplete(ignored -> calls.close())))
+        .await(() ->
+            HttpCalls.connect(running.vertx, running.cluster.clientPort(node), null)
+                .compose(calls ->
+                    calls.send("POST", "/v3/kv/range", range).onComplete(ignored -> calls.close())))
         .json();
   }
 }

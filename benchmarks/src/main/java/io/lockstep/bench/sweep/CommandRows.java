@@ -49,12 +49,11 @@ record CommandRows(Setup setup, SweepClusters clusters) implements Sweep.Workloa
 
   private static Timed printing(String expected, String[] command) {
     return () ->
-        Timed.seconds(
-            () -> {
-              if (Commands.run(command).stream().noneMatch(line -> line.contains(expected))) {
-                throw new IOException("the command did not print " + expected);
-              }
-            });
+        Timed.seconds(() -> {
+          if (Commands.run(command).stream().noneMatch(line -> line.contains(expected))) {
+            throw new IOException("the command did not print " + expected);
+          }
+        });
   }
 
   private static Timed put(Side side, RunningCluster running, String value) {

@@ -56,11 +56,10 @@ class ResponseParserTest {
   private List<Integer> statuses(int pieceBytes) {
     List<Integer> statuses = new ArrayList<>();
     ResponseParser parser =
-        new ResponseParser(
-            answer -> {
-              statuses.add(answer.status());
-              bodies.add(answer.body().toString());
-            });
+        new ResponseParser(answer -> {
+          statuses.add(answer.status());
+          bodies.add(answer.body().toString());
+        });
     for (int at = 0; at < THREE.length(); at += pieceBytes) {
       parser.accept(Buffer.buffer(THREE.substring(at, Math.min(THREE.length(), at + pieceBytes))));
     }

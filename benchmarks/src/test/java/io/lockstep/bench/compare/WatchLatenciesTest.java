@@ -58,25 +58,23 @@ class WatchLatenciesTest {
   private Future<Measurement> run() {
     return listen()
         .compose(port -> Future.all(connect(port), connect(port)))
-        .compose(
-            clients -> {
-              WatchLatencies watches = new WatchLatencies(vertx, clients.resultAt(0), () -> 0);
-              ClusterClient watcher = clients.resultAt(1);
-              return watches.watch(List.of(watcher)).compose(active -> watches.measure(10, 1));
-            });
+        .compose(clients -> {
+          WatchLatencies watches = new WatchLatencies(vertx, clients.resultAt(0), () -> 0);
+          ClusterClient watcher = clients.resultAt(1);
+          return watches.watch(List.of(watcher)).compose(active -> watches.measure(10, 1));
+        });
   }
 
   private Future<Integer> listen() {
     return vertx
         .createHttpServer()
-        .requestHandler(
-            request -> {
-              if (request.method().equals(HttpMethod.GET)) {
-                stream.complete(request.response().setChunked(true));
-              } else {
-                var _ = request.response().end("{}");
-              }
-            })
+        .requestHandler(request -> {
+          if (request.method().equals(HttpMethod.GET)) {
+            stream.complete(request.response().setChunked(true));
+          } else {
+            var _ = request.response().end("{}");
+          }
+        })
         .listen(0, "127.0.0.1")
         .map(server -> server.actualPort());
   }

@@ -15,14 +15,13 @@ class WorkloadTest {
     List<String> order = new ArrayList<>();
     List<Workload> workloads =
         List.of("A", "B", "C").stream()
-            .map(
-                name ->
-                    new Workload(
-                        seconds -> {
-                          order.add(name);
-                          return turn(1, 1_000);
-                        },
-                        () -> {}))
+            .map(name ->
+                new Workload(
+                    seconds -> {
+                      order.add(name);
+                      return turn(1, 1_000);
+                    },
+                    () -> {}))
             .toList();
     Workload.alternate(workloads, 4, 1);
     assertEquals("ABCBCACABABC", String.join("", order));

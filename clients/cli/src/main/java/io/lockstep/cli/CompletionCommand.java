@@ -90,11 +90,11 @@ final class CompletionCommand extends BaseCommand {
       }
     }
     return """
-            '%1$s' | '%1$s '*)
-              words='%2$s' options='%3$s'
-              case "$previous" in%4$s esac
-              ;;
-        """
+        '%1$s' | '%1$s '*)
+          words='%2$s' options='%3$s'
+          case "$previous" in%4$s esac
+          ;;
+    """
         .formatted(entry.name(), String.join(" ", words), String.join(" ", options), optionValues);
   }
 

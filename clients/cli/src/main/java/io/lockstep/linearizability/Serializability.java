@@ -114,16 +114,15 @@ public final class Serializability {
       int position = positionOf(reader.value());
       reader
           .reads()
-          .forEach(
-              (key, read) -> {
-                List<Long> order = Objects.requireNonNull(longest.get(key)).list;
-                if (!read.isEmpty()) {
-                  graph.add(positionOf(read.get(read.size() - 1)), position, Reason.SEEN, key);
-                }
-                if (read.size() < order.size() && !reader.appends().contains(key)) {
-                  graph.add(position, positionOf(order.get(read.size())), Reason.MISSED, key);
-                }
-              });
+          .forEach((key, read) -> {
+            List<Long> order = Objects.requireNonNull(longest.get(key)).list;
+            if (!read.isEmpty()) {
+              graph.add(positionOf(read.get(read.size() - 1)), position, Reason.SEEN, key);
+            }
+            if (read.size() < order.size() && !reader.appends().contains(key)) {
+              graph.add(position, positionOf(order.get(read.size())), Reason.MISSED, key);
+            }
+          });
     }
     return graph;
   }

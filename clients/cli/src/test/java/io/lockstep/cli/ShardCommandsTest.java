@@ -38,10 +38,9 @@ class ShardCommandsTest {
     String error = "'last_error':'no\\u001b[2J\\ndisk'";
     String shards =
         IntStream.range(0, 14)
-            .mapToObj(
-                n ->
-                    "{'shard':%s,'state':'owned','failed_worker':'a','failing':%s,%s}"
-                        .formatted(n, n < 2, n < 2 ? error : "'last_error':'e" + n + "'"))
+            .mapToObj(n ->
+                "{'shard':%s,'state':'owned','failed_worker':'a','failing':%s,%s}"
+                    .formatted(n, n < 2, n < 2 ? error : "'last_error':'e" + n + "'"))
             .collect(Collectors.joining(","));
     String workers =
         worker("a", 0, 0, "'draining':true,'given_back':2," + error)

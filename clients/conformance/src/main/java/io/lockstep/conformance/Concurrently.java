@@ -22,11 +22,10 @@ final class Concurrently {
       List<Future<Job>> running = new ArrayList<>();
       for (Job job : jobs) {
         running.add(
-            threads.submit(
-                () -> {
-                  job.run();
-                  return job;
-                }));
+            threads.submit(() -> {
+              job.run();
+              return job;
+            }));
       }
       for (Future<Job> future : running) {
         future.get();

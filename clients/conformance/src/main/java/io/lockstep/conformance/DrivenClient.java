@@ -93,12 +93,11 @@ final class DrivenClient {
 
   List<Hold> holds() {
     List<Hold> holds = new ArrayList<>();
-    acquisitions.forEach(
-        (handle, command) -> {
-          if (!events(handle).isEmpty()) {
-            holds.add(Hold.of(id + "/" + handle, command.path("name").asText(), events(handle)));
-          }
-        });
+    acquisitions.forEach((handle, command) -> {
+      if (!events(handle).isEmpty()) {
+        holds.add(Hold.of(id + "/" + handle, command.path("name").asText(), events(handle)));
+      }
+    });
     return holds;
   }
 
@@ -111,12 +110,10 @@ final class DrivenClient {
             .mapToLong(ProxiedRequest::answeredMs)
             .filter(answered -> answered <= event.required("at_ms").asLong())
             .max()
-            .ifPresent(
-                answered -> {
-                  long excess = event.path("deadline_ms").asLong() - answered - ttl(handle);
-                  require(
-                      excess <= TOLERANCE_MS, event + " outlasts its lease by " + excess + " ms");
-                });
+            .ifPresent(answered -> {
+              long excess = event.path("deadline_ms").asLong() - answered - ttl(handle);
+              require(excess <= TOLERANCE_MS, event + " outlasts its lease by " + excess + " ms");
+            });
       }
     }
   }

@@ -42,12 +42,11 @@ public final class JavaDriver {
 
   /** Serves commands until the end of the input. */
   public static void serve(JavaDriverWays ways) throws IOException {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          if (!(failure instanceof ListenerFailure)) {
-            failure.printStackTrace(System.err);
-          }
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      if (!(failure instanceof ListenerFailure)) {
+        failure.printStackTrace(System.err);
+      }
+    });
     JavaDriver driver = new JavaDriver(ways);
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line; (line = in.readLine()) != null; ) {

@@ -136,14 +136,13 @@ final class JavaDriverClient {
   private void crowd(JsonNode command) throws InterruptedException {
     CountDownLatch ended = new CountDownLatch(command.required("count").asInt());
     for (long i = ended.getCount(); i > 0; i--) {
-      JavaDriver.start(
-          () -> {
-            try {
-              acquire(command).close();
-            } catch (LockstepException | InterruptedException expected) {
-              ended.countDown();
-            }
-          });
+      JavaDriver.start(() -> {
+        try {
+          acquire(command).close();
+        } catch (LockstepException | InterruptedException expected) {
+          ended.countDown();
+        }
+      });
     }
     ended.await();
   }
@@ -189,20 +188,18 @@ final class JavaDriverClient {
 
   void observe(String handle, Grant grant, boolean blockCallbacks) {
     grants.put(handle, grant);
-    grant.onRenewed(
-        () -> {
-          reportDeadline(handle, "renewed", grant);
-          if (blockCallbacks) {
-            closed.join();
-          }
-        });
+    grant.onRenewed(() -> {
+      reportDeadline(handle, "renewed", grant);
+      if (blockCallbacks) {
+        closed.join();
+      }
+    });
     reportDeadline(handle, "held", grant);
-    grant.onDoubt(
-        () -> {
-          if (grant.state() != Grant.State.LOST) {
-            events.accept(event(handle, "doubt"));
-          }
-        });
+    grant.onDoubt(() -> {
+      if (grant.state() != Grant.State.LOST) {
+        events.accept(event(handle, "doubt"));
+      }
+    });
     grant.onLost(() -> events.accept(event(handle, "lost")));
   }
 

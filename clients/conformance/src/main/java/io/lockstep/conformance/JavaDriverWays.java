@@ -258,12 +258,11 @@ public final class JavaDriverWays {
       throws InterruptedException {
     CompletableFuture<Grant> begun = new CompletableFuture<>();
     CompletableFuture<Void> future =
-        start.apply(
-            grant -> {
-              if (begun.complete(grant)) {
-                task.workUnder(grant);
-              }
-            });
+        start.apply(grant -> {
+          if (begun.complete(grant)) {
+            task.workUnder(grant);
+          }
+        });
     try {
       future.get();
     } catch (InterruptedException e) {

@@ -116,17 +116,16 @@ final class Listener implements AutoCloseable {
   private void startAccepting(ServerSocket server) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     stopped = done;
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            while (true) {
-              handler.accept(server.accept());
-            }
-          } catch (IOException closed) {
-            // The mode changes, or the proxy stops.
-          } finally {
-            done.complete(true);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        while (true) {
+          handler.accept(server.accept());
+        }
+      } catch (IOException closed) {
+        // The mode changes, or the proxy stops.
+      } finally {
+        done.complete(true);
+      }
+    });
   }
 }

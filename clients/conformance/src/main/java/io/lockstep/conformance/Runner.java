@@ -62,10 +62,9 @@ public final class Runner {
   }
 
   private static int report(Map<String, Optional<String>> results) {
-    results.forEach(
-        (name, failure) ->
-            System.out.println(
-                failure.map(text -> "FAILED " + name + ": " + text).orElse("passed " + name)));
+    results.forEach((name, failure) ->
+        System.out.println(
+            failure.map(text -> "FAILED " + name + ": " + text).orElse("passed " + name)));
     long failed = results.values().stream().filter(Optional::isPresent).count();
     System.out.println((results.size() - failed) + " passed, " + failed + " failed");
     return failed == 0 ? 0 : 1;

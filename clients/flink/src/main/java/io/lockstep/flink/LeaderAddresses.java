@@ -85,16 +85,15 @@ final class LeaderAddresses implements AutoCloseable {
   }
 
   LeaderRetrievalService retriever(String component) {
-    return new DefaultLeaderRetrievalService(
-        (handler, errors) -> {
-          BiConsumer<String, LeaderInformation> changes =
-              (changed, leader) -> {
-                if (changed.equals(component)) {
-                  handler.notifyLeaderAddress(leader);
-                }
-              };
-          return subscribe(changes, errors::onFatalError)::close;
-        });
+    return new DefaultLeaderRetrievalService((handler, errors) -> {
+      BiConsumer<String, LeaderInformation> changes =
+          (changed, leader) -> {
+            if (changed.equals(component)) {
+              handler.notifyLeaderAddress(leader);
+            }
+          };
+      return subscribe(changes, errors::onFatalError)::close;
+    });
   }
 
   /** Reports the present address of each component, and then each change. */
@@ -122,14 +121,13 @@ final class LeaderAddresses implements AutoCloseable {
   }
 
   private void report(Subscriber subscriber, Map<String, LeaderInformation> addresses) {
-    addresses.forEach(
-        (component, leader) -> {
-          try {
-            subscriber.changes.accept(component, leader);
-          } catch (Throwable e) {
-            reportError(subscriber, e);
-          }
-        });
+    addresses.forEach((component, leader) -> {
+      try {
+        subscriber.changes.accept(component, leader);
+      } catch (Throwable e) {
+        reportError(subscriber, e);
+      }
+    });
   }
 
   private void reportError(Subscriber subscriber, Throwable error) {

@@ -28,10 +28,9 @@ public final class CountingJob {
         .keyBy(item -> 0)
         .reduce((a, b) -> Tuple2.of(a.f0 + b.f0, a.f1 + b.f1))
         .filter(total -> total.f0 >= LAST)
-        .map(
-            total ->
-                Files.writeString(Path.of(folder, "result"), total.toString(), CREATE, APPEND)
-                    .toString());
+        .map(total ->
+            Files.writeString(Path.of(folder, "result"), total.toString(), CREATE, APPEND)
+                .toString());
     System.out.println(job.executeAsync().getJobID());
   }
 

@@ -65,10 +65,9 @@ class PublicApiTest {
     assertEquals(
         List.of(),
         methods.stream()
-            .filter(
-                m ->
-                    m.isAnnotationPresent(CheckReturnValue.class)
-                        != result.matcher(m.getReturnType().getName()).find())
+            .filter(m ->
+                m.isAnnotationPresent(CheckReturnValue.class)
+                    != result.matcher(m.getReturnType().getName()).find())
             .toList());
   }
 

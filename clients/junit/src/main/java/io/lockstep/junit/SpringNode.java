@@ -67,22 +67,21 @@ final class SpringNode implements ContextCustomizerFactory {
       beans.registerDisposableBean("lockstepAmbientNode", users::clear);
       beans.registerSingleton("lockstepFaults", faults);
       beans.registerDisposableBean("lockstepFaults", faults::close);
-      context.addApplicationListener(
-          event -> {
-            if (event instanceof AfterTestExecutionEvent) {
-              faults.reset();
-            } else if (event instanceof AfterTestClassEvent after) {
-              users.remove(after.getTestContext().getTestClass());
-            } else if (event instanceof BeforeTestClassEvent before) {
-              users.add(before.getTestContext().getTestClass());
-            } else if (event instanceof BeforeTestMethodEvent before) {
-              users.add(before.getTestContext().getTestClass());
-              if (TestContextAnnotationUtils.hasAnnotation(
-                  before.getTestContext().getTestClass(), EmptyLockstep.class)) {
-                node.clear();
-              }
-            }
-          });
+      context.addApplicationListener(event -> {
+        if (event instanceof AfterTestExecutionEvent) {
+          faults.reset();
+        } else if (event instanceof AfterTestClassEvent after) {
+          users.remove(after.getTestContext().getTestClass());
+        } else if (event instanceof BeforeTestClassEvent before) {
+          users.add(before.getTestContext().getTestClass());
+        } else if (event instanceof BeforeTestMethodEvent before) {
+          users.add(before.getTestContext().getTestClass());
+          if (TestContextAnnotationUtils.hasAnnotation(
+              before.getTestContext().getTestClass(), EmptyLockstep.class)) {
+            node.clear();
+          }
+        }
+      });
       // Spring closes its contexts in a shutdown hook, and the node's own would run beside it.
       node.removeShutdownHook();
       Map<String, Object> properties =

@@ -70,13 +70,12 @@ final class TestRuns {
   /** JUnit creates the instance for a test before it reports its start, and on any thread. */
   private static @Nullable Run ofConstructor() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .filter(frame -> frame.getMethodName().endsWith("init>"))
-                    .map(frame -> CLASSES.get(frame.getClassName()))
-                    .filter(Objects::nonNull)
-                    .reduce((inner, outer) -> outer)) // A superclass may be another test class.
+        .walk(frames ->
+            frames
+                .filter(frame -> frame.getMethodName().endsWith("init>"))
+                .map(frame -> CLASSES.get(frame.getClassName()))
+                .filter(Objects::nonNull)
+                .reduce((inner, outer) -> outer)) // A superclass may be another test class.
         .orElse(null);
   }
 }

@@ -149,11 +149,8 @@ final class GrpcCall implements Transport {
     }
     ending();
     Objects.requireNonNull(out)
-        .end(
-            () ->
-                exchange
-                    .response()
-                    .endWithTrailers(200, revision, Metadata.CONTENT_TYPE, null, OK));
+        .end(() ->
+            exchange.response().endWithTrailers(200, revision, Metadata.CONTENT_TYPE, null, OK));
   }
 
   private void ending() {

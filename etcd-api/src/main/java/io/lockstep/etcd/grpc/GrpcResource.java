@@ -63,23 +63,22 @@ public final class GrpcResource {
         method == null ? path.equals(HealthService.WATCH) : method.kind() != EtcdMethod.Kind.UNARY;
     exchange.record().route(isStream ? "etcd gRPC stream" : "etcd gRPC");
     GrpcCall call = new GrpcCall(exchange, isStream, open::remove);
-    call.attempt(
-        () -> {
-          if (method == null && !HealthService.serves(path)) {
-            throw new EtcdException(GrpcErrors.unknownMethod(path));
-          }
-          exchange.record().operation(path);
-          Metadata.requireProtobuf(exchange);
-          open.add(call, Metadata.timeoutNanos(exchange), Metadata.requiresLeader(exchange));
-          if (method == null) {
-            readRequest(
-                call,
-                HealthCheckRequest.getDefaultInstance(),
-                request -> health.serve(call, (HealthCheckRequest) request));
-          } else {
-            start(call, method);
-          }
-        });
+    call.attempt(() -> {
+      if (method == null && !HealthService.serves(path)) {
+        throw new EtcdException(GrpcErrors.unknownMethod(path));
+      }
+      exchange.record().operation(path);
+      Metadata.requireProtobuf(exchange);
+      open.add(call, Metadata.timeoutNanos(exchange), Metadata.requiresLeader(exchange));
+      if (method == null) {
+        readRequest(
+            call,
+            HealthCheckRequest.getDefaultInstance(),
+            request -> health.serve(call, (HealthCheckRequest) request));
+      } else {
+        start(call, method);
+      }
+    });
   }
 
   private void start(GrpcCall call, EtcdMethod method) {

@@ -78,14 +78,13 @@ final class StreamedRequests implements BodyListener {
     if (!stepScheduled) {
       stepScheduled = true;
       exchange.channel().pause();
-      exchange.later(
-          () -> {
-            stepScheduled = false;
-            step();
-            if (isReady()) {
-              exchange.channel().resume();
-            }
-          });
+      exchange.later(() -> {
+        stepScheduled = false;
+        step();
+        if (isReady()) {
+          exchange.channel().resume();
+        }
+      });
     }
   }
 

@@ -78,14 +78,13 @@ public final class LoginQueue {
 
   /** Checks a login. Callable from any thread. */
   public void submit(Login login) {
-    threads.onOwner(
-        () -> {
-          if (login.hash().isEmpty() && login.proof() == null) {
-            refuseUnknownUser(login);
-          } else {
-            add(login);
-          }
-        });
+    threads.onOwner(() -> {
+      if (login.hash().isEmpty() && login.proof() == null) {
+        refuseUnknownUser(login);
+      } else {
+        add(login);
+      }
+    });
   }
 
   /** Responds like for a wrong password and about as late, but uses no hashing thread. */

@@ -57,11 +57,10 @@ public final class NetworkExposure {
 
   private List<String> membersFacingNetwork() {
     return coordinator.status().membership().members().stream()
-        .filter(
-            member -> {
-              MemberReports.Known known = coordinator.reports().of(member);
-              return known != null && known.report().facesNetwork();
-            })
+        .filter(member -> {
+          MemberReports.Known known = coordinator.reports().of(member);
+          return known != null && known.report().facesNetwork();
+        })
         .map(NodeId::text)
         .toList();
   }

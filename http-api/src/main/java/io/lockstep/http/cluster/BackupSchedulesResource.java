@@ -102,13 +102,12 @@ public final class BackupSchedulesResource {
   private void submit(
       Exchange exchange, Function<JsonBody, Command> reader, Mutations.Rendering rendering) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          Command command = reader.apply(json);
-          json.finish();
-          mutations.submit(exchange, command, json, rendering);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      Command command = reader.apply(json);
+      json.finish();
+      mutations.submit(exchange, command, json, rendering);
+    });
   }
 
   private static String checked(Bytes name) {

@@ -62,17 +62,16 @@ final class BackupStream {
               return this;
             },
             false)
-        .onComplete(
-            done -> {
-              onEncoded.run();
-              if (done.succeeded()) {
-                encoded = true;
-                out.readsNoState();
-                exchange.run(this::sendPieces);
-              } else {
-                breakOff(String.valueOf(done.cause().getMessage()));
-              }
-            });
+        .onComplete(done -> {
+          onEncoded.run();
+          if (done.succeeded()) {
+            encoded = true;
+            out.readsNoState();
+            exchange.run(this::sendPieces);
+          } else {
+            breakOff(String.valueOf(done.cause().getMessage()));
+          }
+        });
   }
 
   private void stop(String reason) {

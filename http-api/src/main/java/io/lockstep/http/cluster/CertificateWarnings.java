@@ -31,14 +31,13 @@ final class CertificateWarnings {
   /** Returns the warnings for the latest reports of the members. */
   static List<String> of(SortedMap<NodeId, MemberReport> reports, Instant now) {
     CertificateWarnings found = new CertificateWarnings();
-    reports.forEach(
-        (member, report) -> {
-          found.checkExpiry(member, report, now);
-          MemberReport.Certificate certificate = report.certificate();
-          if (certificate != null) {
-            found.certificates.put(member, certificate);
-          }
-        });
+    reports.forEach((member, report) -> {
+      found.checkExpiry(member, report, now);
+      MemberReport.Certificate certificate = report.certificate();
+      if (certificate != null) {
+        found.certificates.put(member, certificate);
+      }
+    });
     found.certificates.forEach(found::checkAccepted);
     found.checkSameIssuer();
     found.checkSameTrust();
@@ -102,11 +101,8 @@ final class CertificateWarnings {
 
   private Collection<List<NodeId>> groupBy(Function<MemberReport.Certificate, Object> property) {
     Map<Object, List<NodeId>> groups = new LinkedHashMap<>();
-    certificates.forEach(
-        (member, certificate) ->
-            groups
-                .computeIfAbsent(property.apply(certificate), key -> new ArrayList<>())
-                .add(member));
+    certificates.forEach((member, certificate) ->
+        groups.computeIfAbsent(property.apply(certificate), key -> new ArrayList<>()).add(member));
     return groups.values();
   }
 

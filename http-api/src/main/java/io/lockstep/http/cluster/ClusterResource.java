@@ -80,13 +80,11 @@ public final class ClusterResource {
         .context()
         .executeBlocking(() -> Long.toHexString(view.stateHash()), false)
         .onSuccess(hash -> answer(exchange, view, true, hash))
-        .onFailure(
-            failure ->
-                exchange.problem(
-                    Problem.of(
-                            ProblemCode.INTERNAL,
-                            "the hash of the state could not be computed: retry")
-                        .withOutcome(RequestOutcome.NOT_APPLIED)));
+        .onFailure(failure ->
+            exchange.problem(
+                Problem.of(
+                        ProblemCode.INTERNAL, "the hash of the state could not be computed: retry")
+                    .withOutcome(RequestOutcome.NOT_APPLIED)));
   }
 
   private void answer(Exchange exchange, KvView view, boolean verbose, @Nullable String stateHash) {

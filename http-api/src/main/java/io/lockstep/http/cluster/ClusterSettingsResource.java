@@ -25,32 +25,31 @@ public final class ClusterSettingsResource {
 
   public void serve(Exchange exchange) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          Boolean leaseReads = json.flag("lease_reads");
-          String zone = json.text("leader_zone");
-          json.finish();
-          if (zone != null && leaseReads != null) {
-            throw JsonBody.bad("leader_zone", "cannot be combined with field 'lease_reads'");
-          }
-          if (zone != null) {
-            setLeaderZone(exchange, json, zone);
-          } else if (leaseReads == null) {
-            throw JsonBody.bad("lease_reads", "or field 'leader_zone' is required");
-          } else {
-            MemberChangeRequests.submit(
-                coordinator,
-                exchange,
-                new MembershipChange.LeaseReads(leaseReads),
-                done ->
-                    answer(
-                        exchange,
-                        done.index(),
-                        done.membership(),
-                        coordinator.view().members().leaderZone()));
-          }
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      Boolean leaseReads = json.flag("lease_reads");
+      String zone = json.text("leader_zone");
+      json.finish();
+      if (zone != null && leaseReads != null) {
+        throw JsonBody.bad("leader_zone", "cannot be combined with field 'lease_reads'");
+      }
+      if (zone != null) {
+        setLeaderZone(exchange, json, zone);
+      } else if (leaseReads == null) {
+        throw JsonBody.bad("lease_reads", "or field 'leader_zone' is required");
+      } else {
+        MemberChangeRequests.submit(
+            coordinator,
+            exchange,
+            new MembershipChange.LeaseReads(leaseReads),
+            done ->
+                answer(
+                    exchange,
+                    done.index(),
+                    done.membership(),
+                    coordinator.view().members().leaderZone()));
+      }
+    });
   }
 
   private void setLeaderZone(Exchange exchange, JsonBody json, String text) {

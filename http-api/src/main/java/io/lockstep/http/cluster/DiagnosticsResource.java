@@ -37,11 +37,10 @@ public final class DiagnosticsResource {
         .context()
         .executeBlocking(this::collect, true)
         .onSuccess(body -> exchange.send(200, revision, "application/json", body))
-        .onFailure(
-            failure ->
-                exchange.problem(
-                    Problem.of(ProblemCode.INTERNAL, "the diagnostics were not collected: retry")
-                        .withOutcome(RequestOutcome.NOT_APPLIED)));
+        .onFailure(failure ->
+            exchange.problem(
+                Problem.of(ProblemCode.INTERNAL, "the diagnostics were not collected: retry")
+                    .withOutcome(RequestOutcome.NOT_APPLIED)));
   }
 
   private Buffer collect() {

@@ -61,11 +61,10 @@ public final class LeaderRedirect {
     }
     exchange.record().route(REDIRECT);
     String location = leader + target.encoded();
-    exchange.body(
-        body ->
-            exchange
-                .with(HttpHeaders.LOCATION, location)
-                .send(TEMPORARY_REDIRECT, coordinator.view().revision(), null, null));
+    exchange.body(body ->
+        exchange
+            .with(HttpHeaders.LOCATION, location)
+            .send(TEMPORARY_REDIRECT, coordinator.view().revision(), null, null));
     return true;
   }
 

@@ -23,17 +23,16 @@ public final class LeadershipTransferResource {
 
   public void serve(Exchange exchange) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          String to = json.text("to");
-          json.finish();
-          exchange
-              .access()
-              .whenAllowedNow(
-                  Need.on(ObjectKind.CLUSTER, Verb.WRITE),
-                  () -> transfer(exchange, to == null ? null : voter(to)));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      String to = json.text("to");
+      json.finish();
+      exchange
+          .access()
+          .whenAllowedNow(
+              Need.on(ObjectKind.CLUSTER, Verb.WRITE),
+              () -> transfer(exchange, to == null ? null : voter(to)));
+    });
   }
 
   private NodeId voter(String text) {

@@ -51,19 +51,18 @@ public final class LimitsResource {
 
   public void set(Exchange exchange) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          mutations.submit(
-              exchange,
-              new Command.SetLimits(changes(json)),
-              json,
-              (x, applied, result) ->
-                  show(
-                      x,
-                      applied.revision(),
-                      Mutations.expect(Result.LimitsSet.class, result).limits()));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      mutations.submit(
+          exchange,
+          new Command.SetLimits(changes(json)),
+          json,
+          (x, applied, result) ->
+              show(
+                  x,
+                  applied.revision(),
+                  Mutations.expect(Result.LimitsSet.class, result).limits()));
+    });
   }
 
   private static void show(Exchange exchange, long revision, Limits limits) {

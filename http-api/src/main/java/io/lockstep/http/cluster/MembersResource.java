@@ -42,14 +42,13 @@ public final class MembersResource {
   public void promote(Exchange exchange) {
     NodeId id = idOf(exchange.parameter().bytes().utf8());
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody.parse(body).finish();
-          change(
-              exchange,
-              new MembershipChange.Promote(id),
-              done -> changed(exchange, 200, id, "voter", done));
-        });
+    exchange.body(body -> {
+      JsonBody.parse(body).finish();
+      change(
+          exchange,
+          new MembershipChange.Promote(id),
+          done -> changed(exchange, 200, id, "voter", done));
+    });
   }
 
   private static NodeId idOf(String text) {
@@ -63,23 +62,22 @@ public final class MembersResource {
 
   public void add(Exchange exchange) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          NodeId id = parse("id", json.text("id"), NodeId::new);
-          StorageId storage = parse("storage_id", json.text("storage_id"), StorageId::new);
-          String peer = parse("peer", json.text("peer"), MembersResource::checkPeer);
-          String client = json.text("client");
-          boolean observer = isObserver(json.text("role"));
-          String replaces = json.text("replaces");
-          NodeId replaced = replaces == null ? null : parse("replaces", replaces, NodeId::new);
-          json.finish();
-          requireLevel(exchange, id);
-          change(
-              exchange,
-              additionOf(id, storage, peer, client == null ? "" : client, observer, replaced),
-              done -> changed(exchange, 201, id, observer ? "observer" : "learner", done));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      NodeId id = parse("id", json.text("id"), NodeId::new);
+      StorageId storage = parse("storage_id", json.text("storage_id"), StorageId::new);
+      String peer = parse("peer", json.text("peer"), MembersResource::checkPeer);
+      String client = json.text("client");
+      boolean observer = isObserver(json.text("role"));
+      String replaces = json.text("replaces");
+      NodeId replaced = replaces == null ? null : parse("replaces", replaces, NodeId::new);
+      json.finish();
+      requireLevel(exchange, id);
+      change(
+          exchange,
+          additionOf(id, storage, peer, client == null ? "" : client, observer, replaced),
+          done -> changed(exchange, 201, id, observer ? "observer" : "learner", done));
+    });
   }
 
   /**

@@ -63,10 +63,9 @@ public final class MetricsResource {
     thread
         .executeBlocking(collect, false)
         .onSuccess(text -> exchange.send(200, revision, page.contentType(), Buffer.buffer(text)))
-        .onFailure(
-            failure ->
-                exchange.problem(
-                    Problem.of(ProblemCode.INTERNAL, "the metrics could not be collected: retry")
-                        .withOutcome(RequestOutcome.NOT_APPLIED)));
+        .onFailure(failure ->
+            exchange.problem(
+                Problem.of(ProblemCode.INTERNAL, "the metrics could not be collected: retry")
+                    .withOutcome(RequestOutcome.NOT_APPLIED)));
   }
 }

@@ -15,20 +15,19 @@ public final class RevisionResource {
 
   public void serve(Exchange exchange) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          long revision = json.number("at_least", 1);
-          json.finish();
-          if (revision > RaiseRevision.MAX) {
-            throw json.refuse("at_least", "must be at most 2^52");
-          }
-          mutations.submit(
-              exchange,
-              new RaiseRevision(revision),
-              json,
-              (x, applied, result) -> answer(x, applied.revision()));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      long revision = json.number("at_least", 1);
+      json.finish();
+      if (revision > RaiseRevision.MAX) {
+        throw json.refuse("at_least", "must be at most 2^52");
+      }
+      mutations.submit(
+          exchange,
+          new RaiseRevision(revision),
+          json,
+          (x, applied, result) -> answer(x, applied.revision()));
+    });
   }
 
   private static void answer(Exchange exchange, long revision) {

@@ -40,17 +40,16 @@ public final class UpgradeResource {
 
   public void serve(Exchange exchange) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          int requested = (int) Math.min(json.number("level", 1, Level.NEWEST), LEVEL_MAX);
-          json.finish();
-          // The linearizable read ensures that this node knows all members added so far.
-          reads.current(
-              exchange,
-              Need.on(ObjectKind.CLUSTER, Verb.ADMIN),
-              (x, view) -> upgrade(x, view, requested, json));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      int requested = (int) Math.min(json.number("level", 1, Level.NEWEST), LEVEL_MAX);
+      json.finish();
+      // The linearizable read ensures that this node knows all members added so far.
+      reads.current(
+          exchange,
+          Need.on(ObjectKind.CLUSTER, Verb.ADMIN),
+          (x, view) -> upgrade(x, view, requested, json));
+    });
   }
 
   private void upgrade(Exchange exchange, KvView view, int level, JsonBody json) {

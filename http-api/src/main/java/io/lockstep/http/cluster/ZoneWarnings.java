@@ -27,22 +27,21 @@ final class ZoneWarnings {
     }
     List<String> warnings = new ArrayList<>();
     List<String> withoutZone = byZone.remove("");
-    byZone.forEach(
-        (zone, members) -> {
-          if (voters.size() > 1 && voters.size() - members.size() <= voters.size() / 2) {
-            warnings.add(
-                "The zone "
-                    + zone
-                    + " has "
-                    + members.size()
-                    + " of "
-                    + voters.size()
-                    + " voters: "
-                    + String.join(", ", members)
-                    + ". The cluster loses its majority if that zone fails. Spread the voters"
-                    + " over at least three zones.");
-          }
-        });
+    byZone.forEach((zone, members) -> {
+      if (voters.size() > 1 && voters.size() - members.size() <= voters.size() / 2) {
+        warnings.add(
+            "The zone "
+                + zone
+                + " has "
+                + members.size()
+                + " of "
+                + voters.size()
+                + " voters: "
+                + String.join(", ", members)
+                + ". The cluster loses its majority if that zone fails. Spread the voters"
+                + " over at least three zones.");
+      }
+    });
     if (withoutZone != null && !byZone.isEmpty()) {
       warnings.add(
           "Some voters have no zone: "

@@ -192,13 +192,12 @@ public final class Http1RequestChannel implements RequestChannel {
 
   private void count(int length, Future<Void> write, Runnable sent) {
     socket.addUnsent(length);
-    write.onComplete(
-        done -> {
-          socket.removeUnsent(length);
-          if (done.succeeded()) {
-            sent.run();
-          }
-        });
+    write.onComplete(done -> {
+      socket.removeUnsent(length);
+      if (done.succeeded()) {
+        sent.run();
+      }
+    });
   }
 
   @Override

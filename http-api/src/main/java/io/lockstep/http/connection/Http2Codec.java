@@ -146,11 +146,10 @@ final class Http2Codec extends Http2ConnectionHandler {
       flushScheduled = true;
       context()
           .executor()
-          .execute(
-              () -> {
-                flushScheduled = false;
-                flush(context());
-              });
+          .execute(() -> {
+            flushScheduled = false;
+            flush(context());
+          });
     }
   }
 

@@ -259,17 +259,16 @@ final class Http2RequestChannel implements RequestChannel, SendQueue {
     return session
         .codec()
         .newPromise()
-        .addListener(
-            done -> {
-              unsentBytes -= length;
-              session.socket().removeUnsent(length);
-              if (done.isSuccess()) {
-                progressed = true;
-                session.frames().responded();
-                sent.run();
-                resetIfCutAndSent();
-              }
-            });
+        .addListener(done -> {
+          unsentBytes -= length;
+          session.socket().removeUnsent(length);
+          if (done.isSuccess()) {
+            progressed = true;
+            session.frames().responded();
+            sent.run();
+            resetIfCutAndSent();
+          }
+        });
   }
 
   @Override

@@ -38,13 +38,12 @@ final class RequestDrainer {
 
   void start() {
     request
-        .handler(
-            chunk -> {
-              bytes += chunk.length();
-              if (bytes > BYTES_MAX) {
-                end();
-              }
-            })
+        .handler(chunk -> {
+          bytes += chunk.length();
+          if (bytes > BYTES_MAX) {
+            end();
+          }
+        })
         .endHandler(nothing -> end())
         .exceptionHandler(broken -> end());
     vertx.setTimer(CHECK_MILLIS, timer -> check());

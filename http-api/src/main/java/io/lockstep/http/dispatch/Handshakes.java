@@ -68,13 +68,12 @@ public final class Handshakes {
       channel
           .pipeline()
           .addFirst(
-              new TlsDetector(
-                  (isTls, context, bytes) -> {
-                    if (isTls) {
-                      bytes.skipBytes(bytes.readableBytes());
-                      refuseTls(context, address);
-                    }
-                  }));
+              new TlsDetector((isTls, context, bytes) -> {
+                if (isTls) {
+                  bytes.skipBytes(bytes.readableBytes());
+                  refuseTls(context, address);
+                }
+              }));
       connected.run();
       return;
     }
@@ -92,18 +91,16 @@ public final class Handshakes {
     channel
         .pipeline()
         .addFirst(
-            new TlsDetector(
-                (isTls, context, bytes) -> {
-                  if (isTls) {
-                    context
-                        .pipeline()
-                        .addAfter(context.name(), null, new HandshakeListener(loop, address, done))
-                        .addAfter(
-                            context.name(), null, new WaitingHandshake(loop, portTls, address));
-                  } else {
-                    done.run();
-                  }
-                }));
+            new TlsDetector((isTls, context, bytes) -> {
+              if (isTls) {
+                context
+                    .pipeline()
+                    .addAfter(context.name(), null, new HandshakeListener(loop, address, done))
+                    .addAfter(context.name(), null, new WaitingHandshake(loop, portTls, address));
+              } else {
+                done.run();
+              }
+            }));
   }
 
   private void add(Channel channel, String address, long nowNanos) {

@@ -121,16 +121,15 @@ public final class RequestDispatcher {
     Connection connection = new Connection(socket, loop, limitReached, now);
     Http2Detector.addTo(socket, this::acceptsGrpc, () -> startHttp2(connection));
     connections.put(http, connection);
-    http.closeHandler(
-        nothing -> {
-          connections.remove(http);
-          if (limitReached == 0) {
-            limits.connections().closed(address);
-          } else {
-            extraConnections.remove(connection);
-          }
-          connection.closed();
-        });
+    http.closeHandler(nothing -> {
+      connections.remove(http);
+      if (limitReached == 0) {
+        limits.connections().closed(address);
+      } else {
+        extraConnections.remove(connection);
+      }
+      connection.closed();
+    });
     if (limitReached > 0) {
       extraConnections.add(connection);
     } else {

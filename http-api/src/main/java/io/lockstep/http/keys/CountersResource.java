@@ -45,19 +45,18 @@ public final class CountersResource {
     boolean returnCurrent = KvPut.returnCurrent(query);
     query.finish();
     List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          long delta = json.integer("delta");
-          Bounds bounds = bounds(json);
-          OwnTtl ttl = ttl(json, coordinator::nonce);
-          json.finish();
-          mutations.submit(
-              exchange,
-              new Command.Add(name, delta, condition, guards, returnCurrent, bounds, ttl),
-              json,
-              (x, applied, result) -> added(x, name, applied, result));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      long delta = json.integer("delta");
+      Bounds bounds = bounds(json);
+      OwnTtl ttl = ttl(json, coordinator::nonce);
+      json.finish();
+      mutations.submit(
+          exchange,
+          new Command.Add(name, delta, condition, guards, returnCurrent, bounds, ttl),
+          json,
+          (x, applied, result) -> added(x, name, applied, result));
+    });
   }
 
   /** Reads the optional fields {@code min} and {@code max}. */

@@ -71,15 +71,14 @@ public final class RevertResource {
           ProblemCode.PREFIX_IS_EVERYTHING,
           "the empty prefix reverts every key: add all=true to confirm");
     }
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          Command command =
-              new Command.Revert(
-                  prefix, json.number("to_revision", 1), json.number("preview_revision", 1));
-          json.finish();
-          mutations.submit(exchange, command, json, RevertResource::reverted);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      Command command =
+          new Command.Revert(
+              prefix, json.number("to_revision", 1), json.number("preview_revision", 1));
+      json.finish();
+      mutations.submit(exchange, command, json, RevertResource::reverted);
+    });
   }
 
   static void reverted(Exchange exchange, AppliedResult applied, Result.Success result) {

@@ -33,16 +33,15 @@ public final class TouchResource {
     Keys.require(key);
     exchange.query().finish();
     List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          json.finish();
-          mutations.submit(
-              exchange,
-              new Command.Renew(List.of(new Renewal.OfKey(key)), guards),
-              json,
-              (x, applied, result) -> touched(x, key, applied, result));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      json.finish();
+      mutations.submit(
+          exchange,
+          new Command.Renew(List.of(new Renewal.OfKey(key)), guards),
+          json,
+          (x, applied, result) -> touched(x, key, applied, result));
+    });
   }
 
   private static void touched(

@@ -39,18 +39,17 @@ public final class TxnResource {
           ProblemCode.BAD_HEADER, "If-Match and If-None-Match apply to one key: use \"if\" here");
     }
     List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          Transaction transaction = TxnBody.parse(json, coordinator::nonce);
-          requireSmallValues(true, transaction.then());
-          requireSmallValues(false, Objects.requireNonNullElse(transaction.otherwise(), List.of()));
-          mutations.submit(
-              exchange,
-              new Command.Txn(transaction, guards),
-              json,
-              (x, applied, result) -> done(x, transaction, applied, result));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      Transaction transaction = TxnBody.parse(json, coordinator::nonce);
+      requireSmallValues(true, transaction.then());
+      requireSmallValues(false, Objects.requireNonNullElse(transaction.otherwise(), List.of()));
+      mutations.submit(
+          exchange,
+          new Command.Txn(transaction, guards),
+          json,
+          (x, applied, result) -> done(x, transaction, applied, result));
+    });
   }
 
   /** Refuses the values that the state machine accepts only for etcd's API. */

@@ -119,14 +119,13 @@ public final class UndoResource {
     AcceptHeader.json(exchange);
     long revision = revisionOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          int from = json.numberIn("from", 0, Integer.MAX_VALUE, Command.Undo.WHOLE);
-          json.finish();
-          Command.Undo undo = new Command.Undo(revision, from);
-          whenKnown(exchange, revision, () -> submit(exchange, undo, json));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      int from = json.numberIn("from", 0, Integer.MAX_VALUE, Command.Undo.WHOLE);
+      json.finish();
+      Command.Undo undo = new Command.Undo(revision, from);
+      whenKnown(exchange, revision, () -> submit(exchange, undo, json));
+    });
   }
 
   /** Lets a node that lags catch up, because only the revision names the keys of its undo. */

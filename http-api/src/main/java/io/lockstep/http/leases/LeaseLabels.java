@@ -62,9 +62,8 @@ final class LeaseLabels {
     String value = equals < 0 ? null : parameter.substring(equals + 1);
     return labels ->
         labels.stream()
-            .anyMatch(
-                label ->
-                    label.name().equals(name) && (value == null || label.value().equals(value)));
+            .anyMatch(label ->
+                label.name().equals(name) && (value == null || label.value().equals(value)));
   }
 
   /**

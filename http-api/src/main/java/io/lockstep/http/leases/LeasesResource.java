@@ -52,18 +52,17 @@ public final class LeasesResource {
 
   public void grant(Exchange exchange) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
-          List<Label> labels = LeaseLabels.of(json.textMap("labels", Label.COUNT_MAX));
-          json.finish();
-          mutations.submit(
-              exchange,
-              new Command.LeaseGrant(ttl, coordinator.nonce(), labels),
-              json,
-              LeasesResource::granted);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
+      List<Label> labels = LeaseLabels.of(json.textMap("labels", Label.COUNT_MAX));
+      json.finish();
+      mutations.submit(
+          exchange,
+          new Command.LeaseGrant(ttl, coordinator.nonce(), labels),
+          json,
+          LeasesResource::granted);
+    });
   }
 
   private static void granted(Exchange exchange, AppliedResult applied, Result.Success result) {
@@ -78,13 +77,12 @@ public final class LeasesResource {
   public void renew(Exchange exchange) {
     LeaseId id = idOf(exchange.parameter().bytes().utf8());
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          json.finish();
-          mutations.submit(
-              exchange, new Command.Renew(List.of(new Renewal.OfLease(id))), json, this::renewed);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      json.finish();
+      mutations.submit(
+          exchange, new Command.Renew(List.of(new Renewal.OfLease(id))), json, this::renewed);
+    });
   }
 
   private void renewed(Exchange exchange, AppliedResult applied, Result.Success result) {
@@ -106,28 +104,27 @@ public final class LeasesResource {
 
   public void renewMany(Exchange exchange) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          List<String> ids = json.texts("ids", RENEWALS_MAX);
-          json.finish();
-          if (ids == null || ids.isEmpty()) {
-            throw JsonBody.missing("ids");
-          }
-          List<Renewal> renewals = new ArrayList<>(ids.size());
-          for (String id : ids) {
-            LeaseId lease = LeaseId.parse(id);
-            if (lease == null) {
-              throw JsonBody.bad("ids", "has an element that is not a lease id");
-            }
-            renewals.add(new Renewal.OfLease(lease));
-          }
-          mutations.submit(
-              exchange,
-              new Command.Renew(renewals),
-              json,
-              (x, applied, result) -> renewedMany(x, ids, applied, result));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      List<String> ids = json.texts("ids", RENEWALS_MAX);
+      json.finish();
+      if (ids == null || ids.isEmpty()) {
+        throw JsonBody.missing("ids");
+      }
+      List<Renewal> renewals = new ArrayList<>(ids.size());
+      for (String id : ids) {
+        LeaseId lease = LeaseId.parse(id);
+        if (lease == null) {
+          throw JsonBody.bad("ids", "has an element that is not a lease id");
+        }
+        renewals.add(new Renewal.OfLease(lease));
+      }
+      mutations.submit(
+          exchange,
+          new Command.Renew(renewals),
+          json,
+          (x, applied, result) -> renewedMany(x, ids, applied, result));
+    });
   }
 
   private void renewedMany(
@@ -203,9 +200,8 @@ public final class LeasesResource {
     long revision = view.revision();
     ListResponse response =
         new ListResponse(exchange, revision)
-            .then(
-                json ->
-                    PreviewFields.write(LeaseLabels.write(json.begin(), lease), view, id, reader));
+            .then(json ->
+                PreviewFields.write(LeaseLabels.write(json.begin(), lease), view, id, reader));
     if (attached) {
       response
           .list("keys", lease.keys(), Keys::writeElement)

@@ -43,17 +43,16 @@ public final class FencesResource {
   public void advance(Exchange exchange) {
     Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          long token = json.number("token", 1);
-          json.finish();
-          mutations.submit(
-              exchange,
-              new Command.AdvanceFence(name, token),
-              json,
-              (x, applied, result) -> advanced(x, name, applied, result));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      long token = json.number("token", 1);
+      json.finish();
+      mutations.submit(
+          exchange,
+          new Command.AdvanceFence(name, token),
+          json,
+          (x, applied, result) -> advanced(x, name, applied, result));
+    });
   }
 
   private static void advanced(

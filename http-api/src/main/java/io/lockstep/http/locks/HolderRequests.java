@@ -54,23 +54,22 @@ final class HolderRequests {
   /** Releases a lock or permits, or resigns from an election. A lock can have a delay. */
   void release(Exchange exchange, LockName name) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          GrantReference grant = grant(json);
-          long after = name.kind() == LockKind.LOCK ? json.duration("after", 0) : 0;
-          json.finish();
-          if (after > Limits.LEASE_TTL_MILLIS_HIGHEST) {
-            throw Durations.outOfRange("after", 0, Limits.LEASE_TTL_MILLIS_HIGHEST);
-          }
-          if (after == 0) {
-            mutations.submit(
-                exchange, new Command.LockRelease(name, grant), json, HolderRequests::released);
-          } else {
-            Command release = new Command.ReleaseAfter(name, grant, after);
-            mutations.submit(exchange, release, json, HolderRequests::releasing);
-          }
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      GrantReference grant = grant(json);
+      long after = name.kind() == LockKind.LOCK ? json.duration("after", 0) : 0;
+      json.finish();
+      if (after > Limits.LEASE_TTL_MILLIS_HIGHEST) {
+        throw Durations.outOfRange("after", 0, Limits.LEASE_TTL_MILLIS_HIGHEST);
+      }
+      if (after == 0) {
+        mutations.submit(
+            exchange, new Command.LockRelease(name, grant), json, HolderRequests::released);
+      } else {
+        Command release = new Command.ReleaseAfter(name, grant, after);
+        mutations.submit(exchange, release, json, HolderRequests::releasing);
+      }
+    });
   }
 
   private static void releasing(Exchange exchange, AppliedResult applied, Result.Success result) {
@@ -87,18 +86,17 @@ final class HolderRequests {
   /** Replaces the value that the winner of an election publishes. */
   void proclaim(Exchange exchange, LockName name) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          GrantReference grant = grant(json);
-          Bytes value = json.bytes("value", "value_base64");
-          json.finish();
-          if (value == null) {
-            throw JsonBody.missing("value");
-          }
-          mutations.submit(
-              exchange, new Command.Proclaim(name, grant, value), json, HolderRequests::proclaimed);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      GrantReference grant = grant(json);
+      Bytes value = json.bytes("value", "value_base64");
+      json.finish();
+      if (value == null) {
+        throw JsonBody.missing("value");
+      }
+      mutations.submit(
+          exchange, new Command.Proclaim(name, grant, value), json, HolderRequests::proclaimed);
+    });
   }
 
   private static void proclaimed(Exchange exchange, AppliedResult applied, Result.Success result) {
@@ -109,21 +107,20 @@ final class HolderRequests {
   /** Makes a candidate the winner of an election, in place of the client. */
   void transfer(Exchange exchange, LockName name) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          GrantReference grant = grant(json);
-          String to = json.text("to");
-          json.finish();
-          if (to == null) {
-            throw JsonBody.missing("to");
-          }
-          mutations.submit(
-              exchange,
-              new Command.Transfer(name, grant, BodyFields.checkedText("to", to)),
-              json,
-              HolderRequests::transferred);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      GrantReference grant = grant(json);
+      String to = json.text("to");
+      json.finish();
+      if (to == null) {
+        throw JsonBody.missing("to");
+      }
+      mutations.submit(
+          exchange,
+          new Command.Transfer(name, grant, BodyFields.checkedText("to", to)),
+          json,
+          HolderRequests::transferred);
+    });
   }
 
   private static void transferred(Exchange exchange, AppliedResult applied, Result.Success result) {
@@ -155,24 +152,23 @@ final class HolderRequests {
   /** Renews the lease of the grant. A lock can get a new TTL. */
   void renew(Exchange exchange, LockName name) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          GrantReference grant = grant(json);
-          boolean signed = AcquireBody.signed(json);
-          long ttl = name.kind() == LockKind.LOCK ? TimeToLive.of(json, -1) : -1;
-          json.finish();
-          if (signed) {
-            grants.requireKey();
-          }
-          mutations.submit(
-              exchange,
-              ttl < 0
-                  ? new Command.Renew(List.of(new Renewal.OfGrant(name, grant)))
-                  : new Command.RenewWithTtl(name, grant, ttl),
-              json,
-              (x, applied, result) -> renewed(x, signed, applied, result));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      GrantReference grant = grant(json);
+      boolean signed = AcquireBody.signed(json);
+      long ttl = name.kind() == LockKind.LOCK ? TimeToLive.of(json, -1) : -1;
+      json.finish();
+      if (signed) {
+        grants.requireKey();
+      }
+      mutations.submit(
+          exchange,
+          ttl < 0
+              ? new Command.Renew(List.of(new Renewal.OfGrant(name, grant)))
+              : new Command.RenewWithTtl(name, grant, ttl),
+          json,
+          (x, applied, result) -> renewed(x, signed, applied, result));
+    });
   }
 
   private void renewed(

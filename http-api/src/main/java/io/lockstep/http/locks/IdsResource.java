@@ -56,22 +56,21 @@ public final class IdsResource {
   public void set(Exchange exchange) {
     Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          long next = id(json, "next", Sequence.NO_MAX);
-          // The greatest BIGINT is a valid maximum, although no sequence reaches it.
-          long max = Math.min(Sequence.NO_MAX, id(json, "max", Long.MAX_VALUE));
-          json.finish();
-          if (next == 0 && max == 0) {
-            throw JsonBody.bad("next", "is missing: send next, max or both");
-          }
-          mutations.submit(
-              exchange,
-              new Command.SetSequence(name, next, max),
-              json,
-              (x, applied, result) -> wasSet(x, name, applied, result));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      long next = id(json, "next", Sequence.NO_MAX);
+      // The greatest BIGINT is a valid maximum, although no sequence reaches it.
+      long max = Math.min(Sequence.NO_MAX, id(json, "max", Long.MAX_VALUE));
+      json.finish();
+      if (next == 0 && max == 0) {
+        throw JsonBody.bad("next", "is missing: send next, max or both");
+      }
+      mutations.submit(
+          exchange,
+          new Command.SetSequence(name, next, max),
+          json,
+          (x, applied, result) -> wasSet(x, name, applied, result));
+    });
   }
 
   /** The id in a field; 0 if the field is absent. */
@@ -117,13 +116,12 @@ public final class IdsResource {
     long count = query.number("count", 1, Sequence.COUNT_MAX, 1);
     boolean withTimestamps = withTimestamps(query);
     query.finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          json.finish();
-          mutations.submit(
-              exchange, new Command.TakeIds(name, count, withTimestamps), json, IdsResource::taken);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      json.finish();
+      mutations.submit(
+          exchange, new Command.TakeIds(name, count, withTimestamps), json, IdsResource::taken);
+    });
   }
 
   /** Whether the client wants a hybrid logical clock timestamp for each id: {@code format=hlc}. */

@@ -143,24 +143,22 @@ public final class JobsResource {
   public void failStart(Exchange exchange) {
     JobName name = new JobName(Keys.nameOf(exchange), kinds(exchange.query()).getFirst());
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          ScheduleFields schedule = ScheduleFields.read(json);
-          Bytes period =
-              json.text("period") == null
-                  ? Bytes.EMPTY
-                  : BodyFields.requiredText(json, "period", Limits.PERIOD_BYTES_MAX);
-          json.finish();
-          mutations.submit(
-              exchange,
-              new Command.FailStart(name, period),
-              json,
-              schedule == null ? null : schedule.due(),
-              (x, applied, _) ->
-                  x.answer(
-                      200, applied.revision(), x.json().begin().field("state", "failed").end()));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      ScheduleFields schedule = ScheduleFields.read(json);
+      Bytes period =
+          json.text("period") == null
+              ? Bytes.EMPTY
+              : BodyFields.requiredText(json, "period", Limits.PERIOD_BYTES_MAX);
+      json.finish();
+      mutations.submit(
+          exchange,
+          new Command.FailStart(name, period),
+          json,
+          schedule == null ? null : schedule.due(),
+          (x, applied, _) ->
+              x.answer(200, applied.revision(), x.json().begin().field("state", "failed").end()));
+    });
   }
 
   public void pause(Exchange exchange) {
@@ -174,19 +172,17 @@ public final class JobsResource {
   private void setPause(Exchange exchange, ToLongFunction<JsonBody> end) {
     JobName name = new JobName(Keys.nameOf(exchange), kinds(exchange.query()).getFirst());
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          long until = end.applyAsLong(json);
-          json.finish();
-          mutations.submit(
-              exchange,
-              new Command.PauseJob(name, until),
-              json,
-              (x, applied, _) ->
-                  x.answer(
-                      200, applied.revision(), x.json().begin().field("paused", until > 0).end()));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      long until = end.applyAsLong(json);
+      json.finish();
+      mutations.submit(
+          exchange,
+          new Command.PauseJob(name, until),
+          json,
+          (x, applied, _) ->
+              x.answer(200, applied.revision(), x.json().begin().field("paused", until > 0).end()));
+    });
   }
 
   private long pauseEnd(JsonBody json) {

@@ -72,19 +72,18 @@ public final class LatchesResource {
   public void arrive(Exchange exchange) {
     Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          int parties = parties(json);
-          Bytes id = BodyFields.requiredText(json, "id", Limits.LATCH_ID_BYTES_MAX);
-          long waitMillis = BodyFields.waitMillis(json);
-          json.finish();
-          mutations.submit(
-              exchange,
-              new Command.ArriveLatch(name, parties, id),
-              json,
-              (x, applied, result) -> arrived(x, name, waitMillis, applied, result));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      int parties = parties(json);
+      Bytes id = BodyFields.requiredText(json, "id", Limits.LATCH_ID_BYTES_MAX);
+      long waitMillis = BodyFields.waitMillis(json);
+      json.finish();
+      mutations.submit(
+          exchange,
+          new Command.ArriveLatch(name, parties, id),
+          json,
+          (x, applied, result) -> arrived(x, name, waitMillis, applied, result));
+    });
   }
 
   private static int parties(JsonBody json) {

@@ -55,34 +55,31 @@ final class LockAcquisition {
    */
   void serve(Exchange exchange, LockName name, String path) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          ScheduleFields schedule = name.kind() == LockKind.LOCK ? ScheduleFields.read(json) : null;
-          acquire(
-              exchange, List.of(name), path, AcquireBody.read(name.kind(), json, schedule), json);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      ScheduleFields schedule = name.kind() == LockKind.LOCK ? ScheduleFields.read(json) : null;
+      acquire(exchange, List.of(name), path, AcquireBody.read(name.kind(), json, schedule), json);
+    });
   }
 
   /** Serves a request for several locks, which are all granted together. */
   void serveTogether(Exchange exchange) {
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          List<LockName> names = names(json);
-          AcquireBody options = AcquireBody.read(LockKind.LOCK, json, null);
-          if (options.request().mode() != LockMode.EXCLUSIVE) {
-            throw new ProblemException(
-                Problem.of(
-                        ProblemCode.NOT_ALLOWED,
-                        "several locks can only be acquired in exclusive mode: omit the mode")
-                    .with("field", "mode"));
-          }
-          String first = names.getFirst().text().utf8();
-          String encoded = URLEncoder.encode(first, StandardCharsets.UTF_8).replace("+", "%20");
-          acquire(exchange, names, "/v1/locks/" + encoded, options, json);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      List<LockName> names = names(json);
+      AcquireBody options = AcquireBody.read(LockKind.LOCK, json, null);
+      if (options.request().mode() != LockMode.EXCLUSIVE) {
+        throw new ProblemException(
+            Problem.of(
+                    ProblemCode.NOT_ALLOWED,
+                    "several locks can only be acquired in exclusive mode: omit the mode")
+                .with("field", "mode"));
+      }
+      String first = names.getFirst().text().utf8();
+      String encoded = URLEncoder.encode(first, StandardCharsets.UTF_8).replace("+", "%20");
+      acquire(exchange, names, "/v1/locks/" + encoded, options, json);
+    });
   }
 
   /** Reads the names, and returns them in ascending order as the command requires. */
@@ -292,11 +289,10 @@ final class LockAcquisition {
               deadlineNanos,
               new PollReply(done));
       exchange()
-          .onDisconnect(
-              () -> {
-                wait.cancel();
-                giveUp(done);
-              });
+          .onDisconnect(() -> {
+            wait.cancel();
+            giveUp(done);
+          });
     }
 
     private void setLocation(SubmissionResult.Done done) {

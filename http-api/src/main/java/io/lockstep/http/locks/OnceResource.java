@@ -97,22 +97,21 @@ public final class OnceResource {
   public void claim(Exchange exchange) {
     Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          ScheduleFields schedule = ScheduleFields.read(json);
-          Bytes period = period(json, schedule != null);
-          long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
-          long maxHold = IntentHeaders.read(exchange).maxHoldMillis();
-          long length = schedule == null ? periodLength(exchange) : 0;
-          json.finish();
-          mutations.submit(
-              exchange,
-              new Command.ClaimOnce(name, period, ttl, coordinator.nonce(), maxHold, length),
-              json,
-              schedule == null ? null : schedule.due(),
-              (x, applied, result) -> claimed(x, applied, result, schedule));
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      ScheduleFields schedule = ScheduleFields.read(json);
+      Bytes period = period(json, schedule != null);
+      long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
+      long maxHold = IntentHeaders.read(exchange).maxHoldMillis();
+      long length = schedule == null ? periodLength(exchange) : 0;
+      json.finish();
+      mutations.submit(
+          exchange,
+          new Command.ClaimOnce(name, period, ttl, coordinator.nonce(), maxHold, length),
+          json,
+          schedule == null ? null : schedule.due(),
+          (x, applied, result) -> claimed(x, applied, result, schedule));
+    });
   }
 
   /** Below level 10 the header has no effect, as on a member of the previous release. */
@@ -137,21 +136,20 @@ public final class OnceResource {
   public void reopen(Exchange exchange) {
     Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          String due = json.text("due");
-          if (due != null && json.text("period") != null) {
-            throw JsonBody.bad("period", "cannot be combined with field 'due'");
-          }
-          Bytes period =
-              due == null
-                  ? BodyFields.requiredText(json, "period", Limits.PERIOD_BYTES_MAX)
-                  : DueTimes.periodOf(ScheduleFields.millisOf("due", due, null));
-          json.finish();
-          mutations.submit(
-              exchange, new Command.ReopenPeriod(name, period), json, OnceResource::reopened);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      String due = json.text("due");
+      if (due != null && json.text("period") != null) {
+        throw JsonBody.bad("period", "cannot be combined with field 'due'");
+      }
+      Bytes period =
+          due == null
+              ? BodyFields.requiredText(json, "period", Limits.PERIOD_BYTES_MAX)
+              : DueTimes.periodOf(ScheduleFields.millisOf("due", due, null));
+      json.finish();
+      mutations.submit(
+          exchange, new Command.ReopenPeriod(name, period), json, OnceResource::reopened);
+    });
   }
 
   private static void reopened(Exchange exchange, AppliedResult applied, Result.Success result) {
@@ -183,14 +181,12 @@ public final class OnceResource {
   public void finish(Exchange exchange) {
     Bytes name = Keys.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          long token = json.number("token", 1);
-          json.finish();
-          mutations.submit(
-              exchange, new Command.FinishOnce(name, token), json, OnceResource::finished);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      long token = json.number("token", 1);
+      json.finish();
+      mutations.submit(exchange, new Command.FinishOnce(name, token), json, OnceResource::finished);
+    });
   }
 
   private static void finished(Exchange exchange, AppliedResult applied, Result.Success result) {

@@ -163,13 +163,12 @@ final class ProblemReport {
         .map(Cycle.Link::waitsFor)
         .filter(name -> scope.covers(name) && names.mayRead(name))
         .findFirst()
-        .ifPresent(
-            name ->
-                add(
-                    LockProblem.DEADLOCK,
-                    ObjectKind.of(name.kind()),
-                    name.text(),
-                    () -> "Deadlock: " + CycleText.of(cycle, names::mayRead)));
+        .ifPresent(name ->
+            add(
+                LockProblem.DEADLOCK,
+                ObjectKind.of(name.kind()),
+                name.text(),
+                () -> "Deadlock: " + CycleText.of(cycle, names::mayRead)));
   }
 
   private void addIfOverdue(HoldLimit hold) {

@@ -79,13 +79,10 @@ final class Timeline implements SpanScan.Report {
   public void write(JsonWriter json) {
     json.field("since_time", Times.text(sinceMillis)).field("until_time", Times.text(untilMillis));
     json.field("cells", CELLS).name("lanes").beginArray();
-    lanes.forEach(
-        (label, lane) ->
-            writeLane(
-                byName
-                    ? json.begin().key("name", label)
-                    : json.begin().field("owner", label.utf8()),
-                lane));
+    lanes.forEach((label, lane) ->
+        writeLane(
+            byName ? json.begin().key("name", label) : json.begin().field("owner", label.utf8()),
+            lane));
     if (!others.waits.isEmpty() || !others.holds.isEmpty()) {
       writeLane(json.begin(), others);
     }

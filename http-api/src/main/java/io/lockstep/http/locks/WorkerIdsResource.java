@@ -37,19 +37,17 @@ public final class WorkerIdsResource {
   public void lease(Exchange exchange) {
     Bytes pool = Keys.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          int bits = bits(json);
-          long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
-          json.finish();
-          mutations.submit(
-              exchange,
-              new Command.LeaseWorkerId(
-                  pool, bits, ttl, coordinator.nonce(), coordinator.wallMillis()),
-              json,
-              this::leased);
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      int bits = bits(json);
+      long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
+      json.finish();
+      mutations.submit(
+          exchange,
+          new Command.LeaseWorkerId(pool, bits, ttl, coordinator.nonce(), coordinator.wallMillis()),
+          json,
+          this::leased);
+    });
   }
 
   private static int bits(JsonBody json) {

@@ -80,17 +80,15 @@ public final class HistorySamples {
     }
     List<LockShare> shares = new ArrayList<>();
     Map<LockName, Integer> prefixes = new TreeMap<>();
-    names.forEach(
-        (name, count) -> {
-          if (count >= PERCENT_MIN) {
-            shares.add(new LockShare(ObjectKind.of(name.kind()), name.text(), false, count));
-          } else {
-            prefixes.merge(new LockName(name.kind(), prefixOf(name.text())), count, Integer::sum);
-          }
-        });
-    prefixes.forEach(
-        (name, count) ->
-            shares.add(new LockShare(ObjectKind.of(name.kind()), name.text(), true, count)));
+    names.forEach((name, count) -> {
+      if (count >= PERCENT_MIN) {
+        shares.add(new LockShare(ObjectKind.of(name.kind()), name.text(), false, count));
+      } else {
+        prefixes.merge(new LockName(name.kind(), prefixOf(name.text())), count, Integer::sum);
+      }
+    });
+    prefixes.forEach((name, count) ->
+        shares.add(new LockShare(ObjectKind.of(name.kind()), name.text(), true, count)));
     return shares.stream()
         .filter(share -> share.percent >= PERCENT_MIN && isPlainText(share.name))
         .filter(share -> reader == null || reader.allows(share.need()))

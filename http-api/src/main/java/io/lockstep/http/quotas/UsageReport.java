@@ -73,9 +73,8 @@ final class UsageReport {
     }
     Stream<Row> withQuota =
         usage.quotas().all().stream()
-            .filter(
-                quota ->
-                    quota.subject().kind() == Kind.USER || overlaps(quota.subject().name(), parent))
+            .filter(quota ->
+                quota.subject().kind() == Kind.USER || overlaps(quota.subject().name(), parent))
             .filter(this::isVisible)
             .map(this::rowOf);
     Stream<Row> others =

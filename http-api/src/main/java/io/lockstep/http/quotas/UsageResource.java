@@ -54,14 +54,12 @@ public final class UsageResource {
         .loop()
         .context()
         .executeBlocking(() -> content.apply(report), false)
-        .onComplete(
-            done ->
-                exchange.runOnLoop(
-                    () -> {
-                      if (done.failed()) {
-                        throw new IllegalStateException(done.cause());
-                      }
-                      exchange.answer(200, view.revision(), done.result());
-                    }));
+        .onComplete(done ->
+            exchange.runOnLoop(() -> {
+              if (done.failed()) {
+                throw new IllegalStateException(done.cause());
+              }
+              exchange.answer(200, view.revision(), done.result());
+            }));
   }
 }

@@ -164,13 +164,12 @@ public final class Query {
     StringBuilder text = new StringBuilder();
     parameters.stream()
         .sorted(Comparator.comparing(parameter -> parameter.name))
-        .forEach(
-            parameter -> {
-              Bytes bytes = parameter.value == null ? Bytes.EMPTY : parameter.value;
-              String value = new String(bytes.toArray(), StandardCharsets.ISO_8859_1);
-              text.append(parameter.name.length()).append(':').append(parameter.name);
-              text.append(value.length()).append(':').append(value);
-            });
+        .forEach(parameter -> {
+          Bytes bytes = parameter.value == null ? Bytes.EMPTY : parameter.value;
+          String value = new String(bytes.toArray(), StandardCharsets.ISO_8859_1);
+          text.append(parameter.name.length()).append(':').append(parameter.name);
+          text.append(value.length()).append(':').append(value);
+        });
     return text.toString();
   }
 

@@ -37,11 +37,10 @@ public final class ListResponse {
 
   /** Appends a short text. */
   public ListResponse then(Consumer<JsonWriter> text) {
-    parts.add(
-        writer -> {
-          text.accept(writer);
-          return false;
-        });
+    parts.add(writer -> {
+      text.accept(writer);
+      return false;
+    });
     return this;
   }
 
@@ -49,13 +48,12 @@ public final class ListResponse {
   public <T> ListResponse list(String name, List<T> items, BiConsumer<JsonWriter, T> item) {
     Iterator<T> remaining = items.iterator();
     then(writer -> writer.name(name).beginArray());
-    parts.add(
-        writer -> {
-          if (remaining.hasNext()) {
-            item.accept(writer, remaining.next());
-          }
-          return remaining.hasNext();
-        });
+    parts.add(writer -> {
+      if (remaining.hasNext()) {
+        item.accept(writer, remaining.next());
+      }
+      return remaining.hasNext();
+    });
     return then(JsonWriter::endArray);
   }
 

@@ -327,12 +327,11 @@ public final class Exchange {
 
   /** Runs a step of a long response in a later loop turn, unless the exchange is over by then. */
   public void later(Runnable step) {
-    loop.later(
-        () -> {
-          if (!over) {
-            run(step);
-          }
-        });
+    loop.later(() -> {
+      if (!over) {
+        run(step);
+      }
+    });
   }
 
   /**

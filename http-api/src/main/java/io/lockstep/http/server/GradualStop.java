@@ -68,12 +68,11 @@ public final class GradualStop {
   /** Ends the connections that are due. Returns whether none is left. */
   public boolean advance(long nowNanos) {
     long staying = total * Math.max(0, endNanos - nowNanos) / periodNanos;
-    renewed.forEach(
-        (connection, renewsAgain) -> {
-          if (!renewsAgain || left.size() > staying) {
-            end(connection);
-          }
-        });
+    renewed.forEach((connection, renewsAgain) -> {
+      if (!renewsAgain || left.size() > staying) {
+        end(connection);
+      }
+    });
     renewed.clear();
     while (left.size() > staying && (staying == 0 || !quiet.isEmpty())) {
       end(quiet.isEmpty() ? left.firstEntry().getKey() : quiet.getFirst());

@@ -248,12 +248,11 @@ public final class HttpLoop {
 
   /** Sweeps the streams at once, so that they free the old state before a load needs the room. */
   public void loadBegun() {
-    context.runOnContext(
-        _ ->
-            forEachInSteps(
-                List.copyOf(streams).iterator(),
-                stream -> removeIfFinished(streams, stream, ResponseStream::sweep),
-                () -> {}));
+    context.runOnContext(_ ->
+        forEachInSteps(
+            List.copyOf(streams).iterator(),
+            stream -> removeIfFinished(streams, stream, ResponseStream::sweep),
+            () -> {}));
   }
 
   /** Removes an element if it is finished. An element whose check fails stays in the set. */

@@ -34,13 +34,12 @@ final class IssuerKeyWait {
     exchange.channel().pause();
     Future.fromCompletionStage(fetch, exchange.loop().context())
         .timeout(Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos / 2)), TimeUnit.MILLISECONDS)
-        .onComplete(
-            _ -> {
-              if (!exchange.isOver()) {
-                exchange.run(then);
-              }
-              exchange.channel().resume();
-            });
+        .onComplete(_ -> {
+          if (!exchange.isOver()) {
+            exchange.run(then);
+          }
+          exchange.channel().resume();
+        });
     return true;
   }
 }

@@ -54,15 +54,14 @@ public final class PasswordWorkers {
    */
   public void hash(Exchange exchange, String password, Consumer<Bytes> then) {
     long deadline = exchange.deadlineNanos(0);
-    workers.onHasher(
-        () -> {
-          if (workers.nanoTime() - deadline < 0) {
-            Bytes hash = PasswordHash.of(password);
-            exchange.runOnLoop(() -> then.accept(hash));
-          } else {
-            exchange.runOnLoop(() -> exchange.problem(busy()));
-          }
-        });
+    workers.onHasher(() -> {
+      if (workers.nanoTime() - deadline < 0) {
+        Bytes hash = PasswordHash.of(password);
+        exchange.runOnLoop(() -> then.accept(hash));
+      } else {
+        exchange.runOnLoop(() -> exchange.problem(busy()));
+      }
+    });
   }
 
   private static Problem busy() {

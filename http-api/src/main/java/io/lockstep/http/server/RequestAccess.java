@@ -231,12 +231,11 @@ public final class RequestAccess {
       return null;
     }
     List<Need> guarded = new ArrayList<>(0);
-    check.forEachNeed(
-        need -> {
-          if (administers(need)) {
-            guarded.add(need);
-          }
-        });
+    check.forEachNeed(need -> {
+      if (administers(need)) {
+        guarded.add(need);
+      }
+    });
     return guarded.isEmpty() ? null : guarded.getFirst();
   }
 

@@ -73,14 +73,13 @@ public final class RequestLog {
   }
 
   RequestLog() {
-    this(
-        (line, cause) -> {
-          if (cause == null) {
-            LOGGER.warn(line);
-          } else {
-            LOGGER.error(line, cause);
-          }
-        });
+    this((line, cause) -> {
+      if (cause == null) {
+        LOGGER.warn(line);
+      } else {
+        LOGGER.error(line, cause);
+      }
+    });
   }
 
   /**

@@ -246,11 +246,10 @@ public final class ResponseStream {
       exchange
           .loop()
           .context()
-          .runOnContext(
-              turn -> {
-                resumeScheduled = false;
-                resume();
-              });
+          .runOnContext(turn -> {
+            resumeScheduled = false;
+            resume();
+          });
     }
   }
 

@@ -67,11 +67,10 @@ public final class StreamAccess {
   }
 
   private void recheckLater(Runnable before) {
-    exchange.later(
-        () -> {
-          before.run();
-          recheck();
-        });
+    exchange.later(() -> {
+      before.run();
+      recheck();
+    });
   }
 
   /**

@@ -124,11 +124,10 @@ final class RestoreComparison {
     reader.send(
         reader
             .response()
-            .then(
-                json ->
-                    json.field("created", count("create"))
-                        .field("updated", count("update"))
-                        .field("skipped", count("skip")))
+            .then(json ->
+                json.field("created", count("create"))
+                    .field("updated", count("update"))
+                    .field("skipped", count("skip")))
             .list("changes", changes, RestoreComparison::write));
   }
 

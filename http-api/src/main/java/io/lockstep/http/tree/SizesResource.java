@@ -97,10 +97,8 @@ public final class SizesResource {
               .response()
               .then(json -> TreeFields.size(json.field("path", top.path()), reader.sizeOf(top)))
               .list("subtrees", shown, Walk::write)
-              .then(
-                  json ->
-                      json.field("more", largest.offered() > shown.size())
-                          .field("hidden", hidden)));
+              .then(json ->
+                  json.field("more", largest.offered() > shown.size()).field("hidden", hidden)));
     }
 
     private static void write(JsonWriter json, Subtree subtree) {

@@ -42,17 +42,15 @@ record TreeBodies(Coordinator coordinator) {
         .loop()
         .context()
         .executeBlocking(() -> JsonBody.parse(body).decodeAhead("data_base64"))
-        .onComplete(
-            parsed ->
-                exchange.runOnLoop(
-                    () -> {
-                      if (parsed.failed()) {
-                        throw parsed.cause() instanceof ProblemException problem
-                            ? problem
-                            : new IllegalStateException(parsed.cause());
-                      }
-                      then.accept(parsed.result());
-                    }));
+        .onComplete(parsed ->
+            exchange.runOnLoop(() -> {
+              if (parsed.failed()) {
+                throw parsed.cause() instanceof ProblemException problem
+                    ? problem
+                    : new IllegalStateException(parsed.cause());
+              }
+              then.accept(parsed.result());
+            }));
   }
 
   /** The field {@code data} or {@code data_base64}; null if both are absent. */

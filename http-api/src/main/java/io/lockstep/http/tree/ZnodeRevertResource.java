@@ -56,27 +56,25 @@ public final class ZnodeRevertResource {
           ProblemCode.PREFIX_IS_EVERYTHING,
           "the root reverts the whole tree: add all=true to confirm");
     }
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          ZnodeRevertPlan.Target target =
-              new ZnodeRevertPlan.Target(
-                  path, json.number("to_revision", 1), json.number("preview_revision", 1));
-          String from = Objects.requireNonNullElse(json.text("from"), path);
-          json.finish();
-          if (!ZnodePaths.isValid(from) || !ZnodePaths.isWithin(from, path)) {
-            throw JsonBody.bad("from", "must be the field 'next' of the previous response");
-          }
-          if (target.previewRevision() < target.revision()) {
-            throw JsonBody.bad("preview_revision", "must not be less than to_revision");
-          }
-          TreeReader.read(
-              reads,
-              exchange,
-              List.of(
-                  TreeReader.onSubtree(Verb.READ, path), TreeReader.onSubtree(Verb.WRITE, path)),
-              reader -> new Step(reader, target, from, json).run());
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      ZnodeRevertPlan.Target target =
+          new ZnodeRevertPlan.Target(
+              path, json.number("to_revision", 1), json.number("preview_revision", 1));
+      String from = Objects.requireNonNullElse(json.text("from"), path);
+      json.finish();
+      if (!ZnodePaths.isValid(from) || !ZnodePaths.isWithin(from, path)) {
+        throw JsonBody.bad("from", "must be the field 'next' of the previous response");
+      }
+      if (target.previewRevision() < target.revision()) {
+        throw JsonBody.bad("preview_revision", "must not be less than to_revision");
+      }
+      TreeReader.read(
+          reads,
+          exchange,
+          List.of(TreeReader.onSubtree(Verb.READ, path), TreeReader.onSubtree(Verb.WRITE, path)),
+          reader -> new Step(reader, target, from, json).run());
+    });
   }
 
   /** Plans one command and submits it. */

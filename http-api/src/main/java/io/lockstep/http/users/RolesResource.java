@@ -114,19 +114,18 @@ public final class RolesResource {
   public void put(Exchange exchange) {
     String name = AccessChanges.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          Role role = new Role(name, read(JsonBody.parse(body)));
-          changes.submit(
-              exchange,
-              new AccessChange.PutRole(role),
-              (x, applied, result) -> {
-                boolean created = Mutations.expect(Result.AccessChanged.class, result).created();
-                JsonWriter out = x.json();
-                write(out, role);
-                x.answer(created ? 201 : 200, applied.revision(), out);
-              });
-        });
+    exchange.body(body -> {
+      Role role = new Role(name, read(JsonBody.parse(body)));
+      changes.submit(
+          exchange,
+          new AccessChange.PutRole(role),
+          (x, applied, result) -> {
+            boolean created = Mutations.expect(Result.AccessChanged.class, result).created();
+            JsonWriter out = x.json();
+            write(out, role);
+            x.answer(created ? 201 : 200, applied.revision(), out);
+          });
+    });
   }
 
   public void delete(Exchange exchange) {

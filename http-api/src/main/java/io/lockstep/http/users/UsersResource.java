@@ -148,22 +148,21 @@ public final class UsersResource {
   public void put(Exchange exchange) {
     String name = AccessChanges.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          List<String> roles = AccessChanges.names(json, "roles", User.ROLES_MAX);
-          String password = json.text("password");
-          json.finish();
-          if (roles == null) {
-            throw JsonBody.missing("roles");
-          }
-          if (password == null) {
-            put(exchange, name, roles, null);
-          } else {
-            // Hashing is expensive, so check the client's permission first.
-            exchange.access().whenAllowed(TO_CHANGE, () -> hash(exchange, name, roles, password));
-          }
-        });
+    exchange.body(body -> {
+      JsonBody json = JsonBody.parse(body);
+      List<String> roles = AccessChanges.names(json, "roles", User.ROLES_MAX);
+      String password = json.text("password");
+      json.finish();
+      if (roles == null) {
+        throw JsonBody.missing("roles");
+      }
+      if (password == null) {
+        put(exchange, name, roles, null);
+      } else {
+        // Hashing is expensive, so check the client's permission first.
+        exchange.access().whenAllowed(TO_CHANGE, () -> hash(exchange, name, roles, password));
+      }
+    });
   }
 
   private void hash(Exchange exchange, String name, List<String> roles, String password) {
@@ -193,11 +192,10 @@ public final class UsersResource {
   public void issue(Exchange exchange) {
     String name = AccessChanges.nameOf(exchange);
     exchange.query().finish();
-    exchange.body(
-        body -> {
-          IssueBody wanted = IssueBody.read(JsonBody.parse(body));
-          lookUpRoles(exchange, wanted.roles(), view -> issue(exchange, name, wanted, view));
-        });
+    exchange.body(body -> {
+      IssueBody wanted = IssueBody.read(JsonBody.parse(body));
+      lookUpRoles(exchange, wanted.roles(), view -> issue(exchange, name, wanted, view));
+    });
   }
 
   /**

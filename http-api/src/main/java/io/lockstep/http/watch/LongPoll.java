@@ -133,12 +133,9 @@ public final class LongPoll implements Watcher {
   public void stopping(long hubPosition) {
     if (!ended) {
       boolean isLoading = hub.local().view().isUnloaded();
-      finish(
-          () ->
-              exchange.problem(
-                  isLoading
-                      ? RecoveryProblem.loading()
-                      : Problems.of(RequestRefusal.SHUTTING_DOWN)));
+      finish(() ->
+          exchange.problem(
+              isLoading ? RecoveryProblem.loading() : Problems.of(RequestRefusal.SHUTTING_DOWN)));
     }
   }
 

@@ -123,19 +123,17 @@ public final class WatchHub {
   }
 
   private void endAtDismissal(Exchange exchange, List<? extends Watcher> ofRequest) {
-    exchange.onDismissal(
-        () -> {
-          Iterator<? extends Watcher> rest = ofRequest.iterator();
-          inSteps(
-              () -> {
-                Watcher watcher = rest.next();
-                if (watchers.contains(watcher)) {
-                  remove(watcher);
-                  watcher.stopping(position());
-                }
-                return rest.hasNext();
-              });
-        });
+    exchange.onDismissal(() -> {
+      Iterator<? extends Watcher> rest = ofRequest.iterator();
+      inSteps(() -> {
+        Watcher watcher = rest.next();
+        if (watchers.contains(watcher)) {
+          remove(watcher);
+          watcher.stopping(position());
+        }
+        return rest.hasNext();
+      });
+    });
   }
 
   /**
@@ -364,15 +362,14 @@ public final class WatchHub {
     }
     unswept += streams.size();
     int[] remaining = {streams.size()};
-    tasks.add(
-        () -> {
-          unswept--;
-          T stream = streams.remove();
-          if (visit.test(stream)) {
-            streams.add(stream);
-          }
-          return --remaining[0] > 0;
-        });
+    tasks.add(() -> {
+      unswept--;
+      T stream = streams.remove();
+      if (visit.test(stream)) {
+        streams.add(stream);
+      }
+      return --remaining[0] > 0;
+    });
   }
 
   private boolean sendProgress(ProgressStream stream, long nowNanos, long progressNanos) {

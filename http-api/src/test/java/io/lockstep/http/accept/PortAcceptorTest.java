@@ -257,22 +257,20 @@ class PortAcceptorTest {
       this.isBusy = isBusy;
       gate.applyToPortsOf(loop);
       Promise<NetServer> listening = Promise.promise();
-      loop.runOnContext(
-          _ ->
-              vertx
-                  .createNetServer(new NetServerOptions().setAcceptBacklog(backlog))
-                  .connectHandler(
-                      socket -> {
-                        Channel channel = VertxInternals.channel(socket);
-                        if (admitsAll) {
-                          AcceptGate.admitted(channel);
-                        }
-                        AcceptGate.arrived(channel, this.isBusy ? afterRound::add : Runnable::run);
-                        accepted.add(channel);
-                        remotePorts.add(socket.remoteAddress().port());
-                      })
-                  .listen(0, "127.0.0.1")
-                  .onComplete(listening));
+      loop.runOnContext(_ ->
+          vertx
+              .createNetServer(new NetServerOptions().setAcceptBacklog(backlog))
+              .connectHandler(socket -> {
+                Channel channel = VertxInternals.channel(socket);
+                if (admitsAll) {
+                  AcceptGate.admitted(channel);
+                }
+                AcceptGate.arrived(channel, this.isBusy ? afterRound::add : Runnable::run);
+                accepted.add(channel);
+                remotePorts.add(socket.remoteAddress().port());
+              })
+              .listen(0, "127.0.0.1")
+              .onComplete(listening));
       number = listening.future().await().actualPort();
     }
 

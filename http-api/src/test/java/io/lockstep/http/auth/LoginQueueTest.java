@@ -34,11 +34,10 @@ class LoginQueueTest {
   private final LoginQueue queue =
       new LoginQueue(
           new ManualThreads(),
-          new PasswordCheck(
-              (hash, password) -> {
-                hashes++;
-                return password.equals(RIGHT);
-              }));
+          new PasswordCheck((hash, password) -> {
+            hashes++;
+            return password.equals(RIGHT);
+          }));
 
   private record Timer(long at, Runnable task) {}
 

@@ -14,11 +14,10 @@ class PasswordCheckTest {
 
   private final AtomicInteger computed = new AtomicInteger();
   private final PasswordCheck check =
-      new PasswordCheck(
-          (hash, password) -> {
-            computed.incrementAndGet();
-            return hash.equals(Bytes.utf8("hash of " + password));
-          });
+      new PasswordCheck((hash, password) -> {
+        computed.incrementAndGet();
+        return hash.equals(Bytes.utf8("hash of " + password));
+      });
 
   @Test
   void rightPasswordIsHashedOnce() {

@@ -43,10 +43,9 @@ public record FuzzTarget(String name, Consumer<byte[]> check, Supplier<List<byte
     return targets.stream()
         .filter(target -> target.name.equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "there is no fuzz target '" + name + "': choose from " + targets));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "there is no fuzz target '" + name + "': choose from " + targets));
   }
 
   @Override

@@ -420,13 +420,12 @@ class ContractTest {
       try {
         List<Operation> reads =
             operationsWithStatus(504).stream()
-                .filter(
-                    operation ->
-                        operation.method().equals("GET")
-                            || hasTag(operation, "watches")
-                            || READ_FIRST.contains(operation.id())
-                            || hasTag(operation, "users")
-                            || operation.id().equals("upgradeCluster"))
+                .filter(operation ->
+                    operation.method().equals("GET")
+                        || hasTag(operation, "watches")
+                        || READ_FIRST.contains(operation.id())
+                        || hasTag(operation, "users")
+                        || operation.id().equals("upgradeCluster"))
                 .toList();
         contract.request(node.client(), 504, "PUT", "/v1/kv/a", "x", "Request-Timeout: 100ms");
         requestAll(node.client(), 504, reads, "Request-Timeout: 200ms");

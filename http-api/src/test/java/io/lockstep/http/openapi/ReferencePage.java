@@ -118,9 +118,8 @@ final class ReferencePage {
       return;
     }
     page.append("| ").append(heading).append(" | Meaning |\n| --- | --- |\n");
-    rows.forEach(
-        (name, meaning) ->
-            page.append("| `").append(name).append("` | ").append(meaning).append(" |\n"));
+    rows.forEach((name, meaning) ->
+        page.append("| `").append(name).append("` | ").append(meaning).append(" |\n"));
     page.append('\n');
   }
 

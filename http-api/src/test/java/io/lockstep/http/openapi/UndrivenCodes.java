@@ -146,9 +146,8 @@ final class UndrivenCodes {
       for (String code : documentedCodes(contract, operation)) {
         boolean exempt =
             EXEMPTIONS.stream()
-                .anyMatch(
-                    exemption ->
-                        exemption.code().equals(code) && exemption.covers(contract, operation));
+                .anyMatch(exemption ->
+                    exemption.code().equals(code) && exemption.covers(contract, operation));
         boolean seen = contract.hasSeen(operation, code);
         if (!seen && !exempt) {
           faults.add(operation + " never returned " + code);
@@ -160,10 +159,9 @@ final class UndrivenCodes {
     for (Exemption exemption : EXEMPTIONS) {
       boolean needed =
           contract.description.operations().stream()
-              .anyMatch(
-                  operation ->
-                      exemption.covers(contract, operation)
-                          && documentedCodes(contract, operation).contains(exemption.code()));
+              .anyMatch(operation ->
+                  exemption.covers(contract, operation)
+                      && documentedCodes(contract, operation).contains(exemption.code()));
       if (!needed) {
         faults.add(
             "no operation needs the exemption for " + exemption.code() + ": " + exemption.reason());

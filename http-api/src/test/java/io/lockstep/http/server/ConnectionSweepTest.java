@@ -81,11 +81,10 @@ class ConnectionSweepTest {
     HttpServer server =
         vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false));
     server.requestHandler(requests);
-    server.connectionHandler(
-        http -> {
-          accepted.accept(new Connection(new ClientSocket(http, vertx, "", unsent, 0), loop, 0, 0));
-          channels.add(VertxInternals.channel(http));
-        });
+    server.connectionHandler(http -> {
+      accepted.accept(new Connection(new ClientSocket(http, vertx, "", unsent, 0), loop, 0, 0));
+      channels.add(VertxInternals.channel(http));
+    });
     return onLoop(() -> server.listen(0, "127.0.0.1")).await().actualPort();
   }
 
@@ -97,11 +96,10 @@ class ConnectionSweepTest {
     }
     Waiting.until("all are accepted", () -> channels.size() == clients.size());
     long open =
-        onLoop(
-            () -> {
-              loop.sweep(HOUR_NANOS);
-              return channels.stream().filter(Channel::isOpen).count();
-            });
+        onLoop(() -> {
+          loop.sweep(HOUR_NANOS);
+          return channels.stream().filter(Channel::isOpen).count();
+        });
     assertEquals(10, open);
     Waiting.until("the others are closed", () -> channels.stream().noneMatch(Channel::isOpen));
   }
@@ -147,19 +145,17 @@ class ConnectionSweepTest {
 
   private boolean findsStalledInASecondFrom(long millis, Connection connection) {
     return LongStream.range(millis, millis + 1_000)
-        .anyMatch(
-            now -> {
-              sweepAt(now);
-              return onLoop(connection.socket()::stalledNanos) > 0;
-            });
+        .anyMatch(now -> {
+          sweepAt(now);
+          return onLoop(connection.socket()::stalledNanos) > 0;
+        });
   }
 
   private void sweepAt(long millis) {
-    onLoop(
-        () -> {
-          loop.sweep(TimeUnit.MILLISECONDS.toNanos(millis));
-          return true;
-        });
+    onLoop(() -> {
+      loop.sweep(TimeUnit.MILLISECONDS.toNanos(millis));
+      return true;
+    });
   }
 
   /** Connects a client that never reads. Its request ends at the time 0. */

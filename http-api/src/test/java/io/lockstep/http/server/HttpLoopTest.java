@@ -39,10 +39,9 @@ class HttpLoopTest {
   @Test
   void otherSweepsRunAfterOneFails() {
     List<Long> swept = new ArrayList<>();
-    loop.onSweep(
-        now -> {
-          throw new IllegalStateException("planted");
-        });
+    loop.onSweep(now -> {
+      throw new IllegalStateException("planted");
+    });
     loop.onSweep(swept::add);
     loop.sweep(1);
     loop.sweep(2);
@@ -52,10 +51,9 @@ class HttpLoopTest {
   @Test
   void otherClosingActionsRunAfterOneFails() {
     List<String> closed = new ArrayList<>();
-    loop.onClosing(
-        () -> {
-          throw new IllegalStateException("planted");
-        });
+    loop.onClosing(() -> {
+      throw new IllegalStateException("planted");
+    });
     loop.onClosing(() -> closed.add("watches"));
     loop.beginClosing();
     assertEquals(List.of("watches"), closed);
@@ -75,15 +73,14 @@ class HttpLoopTest {
           }
         };
     loop.context()
-        .runOnContext(
-            nothing -> {
-              loop.later(endless);
-              vertx
-                  .createNetServer()
-                  .connectHandler(socket -> socket.handler(socket::write))
-                  .listen(0, "127.0.0.1")
-                  .onSuccess(server -> port.set(server.actualPort()));
-            });
+        .runOnContext(nothing -> {
+          loop.later(endless);
+          vertx
+              .createNetServer()
+              .connectHandler(socket -> socket.handler(socket::write))
+              .listen(0, "127.0.0.1")
+              .onSuccess(server -> port.set(server.actualPort()));
+        });
     Waiting.until("it listens", () -> port.get() > 0);
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port.get())) {
       // If the loop did not read between the steps, each response would take up to a second.
@@ -105,17 +102,15 @@ class HttpLoopTest {
     Queue<Integer> ran = new ConcurrentLinkedQueue<>();
     AtomicInteger turns = new AtomicInteger();
     loop.context()
-        .runOnContext(
-            nothing -> {
-              for (int i = 0; i < 6; i++) {
-                int number = i;
-                postSlowTask(
-                    () -> {
-                      ran.add(number);
-                      loop.later(turns::incrementAndGet);
-                    });
-              }
+        .runOnContext(nothing -> {
+          for (int i = 0; i < 6; i++) {
+            int number = i;
+            postSlowTask(() -> {
+              ran.add(number);
+              loop.later(turns::incrementAndGet);
             });
+          }
+        });
     Waiting.until("the tasks ran", () -> turns.get() == 6);
     assertEquals(List.of(0, 1, 2, 3, 4, 5), List.copyOf(ran));
   }
@@ -132,11 +127,10 @@ class HttpLoopTest {
           }
         };
     loop.context()
-        .runOnContext(
-            _ -> {
-              IntStream.range(0, waiting).forEach(_ -> postSlowTask(response));
-              loop.handshakes().add("client", () -> ran.add("handshake"));
-            });
+        .runOnContext(_ -> {
+          IntStream.range(0, waiting).forEach(_ -> postSlowTask(response));
+          loop.handshakes().add("client", () -> ran.add("handshake"));
+        });
     Waiting.until("all have run", () -> ran.size() == waiting + 2);
     assertEquals(waiting, List.copyOf(ran).indexOf("handshake"));
   }
@@ -152,11 +146,10 @@ class HttpLoopTest {
           loop.later(() -> respondedNanos.complete(System.nanoTime() - ended));
         };
     loop.context()
-        .runOnContext(
-            _ -> {
-              postSlowTask(() -> loop.later(restOfTurn));
-              IntStream.range(0, 100).forEach(_ -> postSlowTask(() -> {}));
-            });
+        .runOnContext(_ -> {
+          postSlowTask(() -> loop.later(restOfTurn));
+          IntStream.range(0, 100).forEach(_ -> postSlowTask(() -> {}));
+        });
     assertTrue(respondedNanos.join() >= 2 * restNanos);
   }
 
@@ -183,22 +176,21 @@ class HttpLoopTest {
     Queue<Integer> ran = new ConcurrentLinkedQueue<>();
     // Tasks that are posted from the loop itself wait in the inbox together.
     loop.context()
-        .runOnContext(
-            nothing -> {
-              for (int i = 0; i < 4; i++) {
-                int number = i;
-                loop.post(
-                    new LoopTask() {
-                      @Override
-                      protected void run() {
-                        if (number == 1) {
-                          throw new IllegalStateException("planted");
-                        }
-                        ran.add(number);
-                      }
-                    });
-              }
-            });
+        .runOnContext(nothing -> {
+          for (int i = 0; i < 4; i++) {
+            int number = i;
+            loop.post(
+                new LoopTask() {
+                  @Override
+                  protected void run() {
+                    if (number == 1) {
+                      throw new IllegalStateException("planted");
+                    }
+                    ran.add(number);
+                  }
+                });
+          }
+        });
     Waiting.until("the tasks ran", () -> ran.contains(3));
     assertEquals(List.of(0, 2, 3), List.copyOf(ran));
   }
@@ -212,11 +204,10 @@ class HttpLoopTest {
           ran.add(item);
         };
     loop.context()
-        .runOnContext(
-            _ -> {
-              loop.forEachInSteps(List.of("a", "b").iterator(), slow, () -> ran.add("done"));
-              ran.add("other");
-            });
+        .runOnContext(_ -> {
+          loop.forEachInSteps(List.of("a", "b").iterator(), slow, () -> ran.add("done"));
+          ran.add("other");
+        });
     Waiting.until("all have run", () -> ran.size() == 4);
     assertEquals(List.of("a", "other", "b", "done"), List.copyOf(ran));
   }
@@ -225,15 +216,14 @@ class HttpLoopTest {
   void smallStepPassesWaitingBodies() {
     Queue<String> ran = new ConcurrentLinkedQueue<>();
     loop.context()
-        .runOnContext(
-            _ -> {
-              // Uses up the time of this turn.
-              while (loop.bodySteps().tryRun(() -> {})) {
-                Thread.onSpinWait();
-              }
-              loop.bodySteps().defer("uploader", () -> false, () -> ran.add("body"));
-              loop.runFairly("holder", () -> ran.add("ping"));
-            });
+        .runOnContext(_ -> {
+          // Uses up the time of this turn.
+          while (loop.bodySteps().tryRun(() -> {})) {
+            Thread.onSpinWait();
+          }
+          loop.bodySteps().defer("uploader", () -> false, () -> ran.add("body"));
+          loop.runFairly("holder", () -> ran.add("ping"));
+        });
     Waiting.until("both have run", () -> ran.size() == 2);
     assertEquals(List.of("ping", "body"), List.copyOf(ran));
   }

@@ -16,11 +16,10 @@ class LongWorkTest {
   private final LongWork work = new LongWork(() -> now, turns::add);
 
   private void step(String name, long nanos) {
-    work.add(
-        () -> {
-          ran.add(name);
-          now += nanos;
-        });
+    work.add(() -> {
+      ran.add(name);
+      now += nanos;
+    });
   }
 
   private List<String> nextTurn() {
@@ -50,12 +49,11 @@ class LongWorkTest {
   }
 
   private void repeat(String name, int times) {
-    work.add(
-        () -> {
-          ran.add(name);
-          if (times > 1) {
-            repeat(name, times - 1);
-          }
-        });
+    work.add(() -> {
+      ran.add(name);
+      if (times > 1) {
+        repeat(name, times - 1);
+      }
+    });
   }
 }

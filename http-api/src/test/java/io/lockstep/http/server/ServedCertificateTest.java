@@ -107,13 +107,12 @@ class ServedCertificateTest {
     List<Certificate> before = served();
     ForeignCertificate refused = ROOT.member(90);
     TlsIdentity next = load(trust(refused.writeTo(folder(), refused), ROOT));
-    port.onChange(
-        identity -> {
-          if (identity.certificate().equals(refused.certificate())) {
-            throw new IllegalStateException("unusable");
-          }
-          return () -> {};
-        });
+    port.onChange(identity -> {
+      if (identity.certificate().equals(refused.certificate())) {
+        throw new IllegalStateException("unusable");
+      }
+      return () -> {};
+    });
     assertThrows(IllegalStateException.class, () -> port.replace(next));
     assertEquals(before, served());
     assertEquals(before.getFirst(), port.current().certificate());

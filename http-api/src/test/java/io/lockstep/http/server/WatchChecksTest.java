@@ -49,11 +49,10 @@ class WatchChecksTest {
   }
 
   private @Nullable Problem refusal() {
-    return watches.refusal(
-        check -> {
-          checked.add(check);
-          return revoked.contains(check) ? REFUSAL : null;
-        });
+    return watches.refusal(check -> {
+      checked.add(check);
+      return revoked.contains(check) ? REFUSAL : null;
+    });
   }
 
   /** The number of checks in each turn, if each turn has two writes. */

@@ -124,8 +124,9 @@ class TreeEditTest extends TreeTestBase {
   void aclWithAMaskedDigestCannotBeWrittenBack() throws IOException {
     String acl =
         """
- {"acl":[{"scheme":"digest","id":"app:c2VjcmV0","rights":["write"]},
- {"scheme":"world","id":"anyone","rights":["read","admin"]}]}""";
+        {"acl":[{"scheme":"digest","id":"app:c2VjcmV0","rights":["write"]},
+        {"scheme":"world","id":"anyone","rights":["read","admin"]}]}\
+        """;
     call(200, "POST", "nodes/a", acl);
     String shown = "{\"acl\":" + get("nodes/a").get("acl") + "}";
 

@@ -225,14 +225,13 @@ public record NodeConfig(
     SortedMap<String, Address> taken =
         new TreeMap<>(Map.of("client", client, "peer", new Address(peer.host(), peer.port())));
     for (Map.Entry<String, Address> own : clients.furtherPorts().entrySet()) {
-      taken.forEach(
-          (option, address) -> {
-            if (own.getValue().overlaps(address)) {
-              throw new IllegalArgumentException(
-                  "--%s %s and --%s %s use the same port: change one of them"
-                      .formatted(own.getKey(), own.getValue(), option, address));
-            }
-          });
+      taken.forEach((option, address) -> {
+        if (own.getValue().overlaps(address)) {
+          throw new IllegalArgumentException(
+              "--%s %s and --%s %s use the same port: change one of them"
+                  .formatted(own.getKey(), own.getValue(), option, address));
+        }
+      });
       taken.put(own.getKey(), own.getValue());
     }
   }

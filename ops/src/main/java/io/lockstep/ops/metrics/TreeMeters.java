@@ -47,11 +47,10 @@ public final class TreeMeters {
     metrics.counter(
         "lockstep.zookeeper.events", "Events that watches have sent", port, ProtocolStats::events);
     Map<OpCode, Timer> timers = new ConcurrentHashMap<>();
-    stats.onAnswer(
-        (operation, nanos) ->
-            timers
-                .computeIfAbsent(operation, _ -> requests(metrics, operation))
-                .record(nanos, TimeUnit.NANOSECONDS));
+    stats.onAnswer((operation, nanos) ->
+        timers
+            .computeIfAbsent(operation, _ -> requests(metrics, operation))
+            .record(nanos, TimeUnit.NANOSECONDS));
   }
 
   private static Timer requests(NodeMetrics metrics, OpCode operation) {

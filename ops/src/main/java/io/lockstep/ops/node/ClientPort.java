@@ -229,13 +229,12 @@ final class ClientPort {
   private void openAdminSocket(HttpService http) {
     Path socket = config.data().resolve(ADMIN_SOCKET);
     http.openAdminSocket(socket)
-        .onFailure(
-            failure ->
-                LOG.warn(
-                    "cannot open the socket {} for administrators: {}. If the path is longer than"
-                        + " 100 bytes, choose a shorter one with --data",
-                    socket,
-                    ErrorMessage.of(failure)));
+        .onFailure(failure ->
+            LOG.warn(
+                "cannot open the socket {} for administrators: {}. If the path is longer than"
+                    + " 100 bytes, choose a shorter one with --data",
+                socket,
+                ErrorMessage.of(failure)));
   }
 
   /** Waits until the client port is open or closed. If this fails, the error names the port. */
@@ -245,12 +244,10 @@ final class ClientPort {
 
   private static <T> T awaitPort(Future<T> listening, String purpose) throws StartupException {
     return StartupSteps.await(
-        listening.recover(
-            failure ->
-                Future.failedFuture(
-                    new IOException(
-                        "cannot listen for " + purpose + ": " + ErrorMessage.of(failure),
-                        failure))),
+        listening.recover(failure ->
+            Future.failedFuture(
+                new IOException(
+                    "cannot listen for " + purpose + ": " + ErrorMessage.of(failure), failure))),
         ExitCode.PORT_REFUSED);
   }
 }

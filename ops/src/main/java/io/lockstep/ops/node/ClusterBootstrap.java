@@ -121,16 +121,14 @@ final class ClusterBootstrap {
     }
     waiting = transport::waiting;
     StartupSteps.await(
-        transport.firstStart(
-            formed ->
-                vertx
-                    .executeBlocking(
-                        () -> {
-                          ClusterMarkers.of(config).allowFounding(config.abandoned());
-                          directory.join(formed);
-                          return formed;
-                        })
-                    .mapEmpty()),
+        transport.firstStart(formed ->
+            vertx
+                .executeBlocking(() -> {
+                  ClusterMarkers.of(config).allowFounding(config.abandoned());
+                  directory.join(formed);
+                  return formed;
+                })
+                .mapEmpty()),
         ExitCode.IDENTITY_REFUSED);
     waiting = () -> "reads its log";
   }

@@ -69,12 +69,11 @@ final class JaasSecrets implements Supplier<SaslSecrets> {
   private static SaslSecrets read(Path file) throws IOException {
     Map<String, String> options = JaasFile.options(JaasFile.read(file, SECTION), SECTION);
     Map<String, String> passwords = new HashMap<>();
-    options.forEach(
-        (name, value) -> {
-          if (name.startsWith(USER)) {
-            passwords.put(name.substring(USER.length()), value);
-          }
-        });
+    options.forEach((name, value) -> {
+      if (name.startsWith(USER)) {
+        passwords.put(name.substring(USER.length()), value);
+      }
+    });
     String principal = options.get("principal");
     if (principal == null && passwords.isEmpty()) {
       throw new IOException(

@@ -96,11 +96,10 @@ public final class LogQueue extends AsyncAppender {
     Thread printing =
         Thread.ofPlatform()
             .daemon()
-            .start(
-                () -> {
-                  out.println(JournalLevel.ofError(line));
-                  out.flush();
-                });
+            .start(() -> {
+              out.println(JournalLevel.ofError(line));
+              out.flush();
+            });
     printing.join(Duration.ofSeconds(1));
   }
 }

@@ -61,13 +61,12 @@ final class MemberProbe {
   /** Each request has its own thread, because resolving a host name may block. */
   private static Future<HttpHeaders> send(HttpClient client, String url) {
     FutureTask<HttpHeaders> request =
-        new FutureTask<>(
-            () -> {
-              URI target = HttpUrl.forRequest(URI.create(url.replaceFirst("/+$", "") + "/livez"));
-              return client
-                  .send(HttpRequest.newBuilder(target).build(), BodyHandlers.discarding())
-                  .headers();
-            });
+        new FutureTask<>(() -> {
+          URI target = HttpUrl.forRequest(URI.create(url.replaceFirst("/+$", "") + "/livez"));
+          return client
+              .send(HttpRequest.newBuilder(target).build(), BodyHandlers.discarding())
+              .headers();
+        });
     Thread.ofPlatform().daemon().name("probe").start(request);
     return request;
   }

@@ -38,13 +38,12 @@ final class MembershipDenials {
     TreeMap<NodeId, RejectionReason> denials = new TreeMap<>();
     stats
         .links()
-        .forEach(
-            (peer, link) -> {
-              Denial denial = link.denial();
-              if (denial != null && denial.times() >= TIMES_MIN) {
-                denials.put(peer, denial.reason());
-              }
-            });
+        .forEach((peer, link) -> {
+          Denial denial = link.denial();
+          if (denial != null && denial.times() >= TIMES_MIN) {
+            denials.put(peer, denial.reason());
+          }
+        });
     // If a majority of the peers deny this node, it cannot form a quorum with the rest.
     int others = stats.links().size();
     return denials.size() >= Majority.of(others) ? denials : Collections.emptySortedMap();

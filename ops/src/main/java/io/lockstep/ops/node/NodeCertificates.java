@@ -60,11 +60,10 @@ final class NodeCertificates {
         CertificateReloader.open(directory, TlsIdentity::loadForClients, clock);
     TlsSource source = clients.source();
     warnOfClientAuthorities(directory, source.current());
-    source.onChange(
-        next ->
-            next.authorities().equals(source.current().authorities())
-                ? () -> {}
-                : () -> warnOfClientAuthorities(directory, next));
+    source.onChange(next ->
+        next.authorities().equals(source.current().authorities())
+            ? () -> {}
+            : () -> warnOfClientAuthorities(directory, next));
     return clients;
   }
 

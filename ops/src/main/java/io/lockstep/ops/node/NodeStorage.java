@@ -54,17 +54,16 @@ final class NodeStorage {
       ClusterMarkers.of(config).allowFounding(config.abandoned());
     }
     DataDirectory directory =
-        read(
-            () -> {
-              DataDirectory opened =
-                  DataDirectory.open(
-                      config.data(),
-                      config.id(),
-                      () -> StorageId.generate(random),
-                      WaitingDisk.INSTANCE);
-              FileModes.closeDirectory(config.data());
-              return opened;
-            });
+        read(() -> {
+          DataDirectory opened =
+              DataDirectory.open(
+                  config.data(),
+                  config.id(),
+                  () -> StorageId.generate(random),
+                  WaitingDisk.INSTANCE);
+          FileModes.closeDirectory(config.data());
+          return opened;
+        });
     Optional<DivergenceFile.Found> diverged =
         read(() -> Optional.ofNullable(directory.divergence().load()));
     if (diverged.isPresent()) {
@@ -133,23 +132,21 @@ final class NodeStorage {
   static SegmentedJournal openJournal(
       NodeConfig config, DataDirectory directory, PeerRepairPolicy policy, NodeClock clock)
       throws StartupException {
-    return read(
-        () ->
-            SegmentedJournal.openRepaired(
-                config.journal().open(directory.log(), WaitingDisk.INSTANCE),
-                JournalOptions.of(directory).withSegmentBytes(config.segmentMebibytes() << 20),
-                NodeThreads.bulk(),
-                clock::nanoTime,
-                directory.repair(),
-                policy));
+    return read(() ->
+        SegmentedJournal.openRepaired(
+            config.journal().open(directory.log(), WaitingDisk.INSTANCE),
+            JournalOptions.of(directory).withSegmentBytes(config.segmentMebibytes() << 20),
+            NodeThreads.bulk(),
+            clock::nanoTime,
+            directory.repair(),
+            policy));
   }
 
   static SnapshotStore openSnapshots(DataDirectory directory, NodeMetrics metrics)
       throws StartupException {
-    return read(
-        () ->
-            SnapshotFiles.open(
-                new LocalSnapshotDirectory(directory.snapshots(), WaitingDisk.INSTANCE),
-                metrics::damaged));
+    return read(() ->
+        SnapshotFiles.open(
+            new LocalSnapshotDirectory(directory.snapshots(), WaitingDisk.INSTANCE),
+            metrics::damaged));
   }
 }

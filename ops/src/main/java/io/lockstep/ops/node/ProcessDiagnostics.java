@@ -55,15 +55,14 @@ final class ProcessDiagnostics {
     StringBuilder text = new StringBuilder();
     Thread.getAllStackTraces().entrySet().stream()
         .sorted(Map.Entry.comparingByKey(Comparator.comparing(Thread::getName)))
-        .forEach(
-            stack -> {
-              Thread thread = stack.getKey();
-              text.append('"').append(thread.getName()).append("\" ").append(thread.getState());
-              for (StackTraceElement frame : stack.getValue()) {
-                text.append("\n\tat ").append(frame);
-              }
-              text.append("\n\n");
-            });
+        .forEach(stack -> {
+          Thread thread = stack.getKey();
+          text.append('"').append(thread.getName()).append("\" ").append(thread.getState());
+          for (StackTraceElement frame : stack.getValue()) {
+            text.append("\n\tat ").append(frame);
+          }
+          text.append("\n\n");
+        });
     return text.toString();
   }
 }

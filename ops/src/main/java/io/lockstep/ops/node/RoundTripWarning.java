@@ -33,18 +33,17 @@ final class RoundTripWarning {
 
   /** Checks the links, and returns all peers that have caused a warning so far. */
   SortedSet<NodeId> check(SortedMap<NodeId, PeerStats.Link> links) {
-    links.forEach(
-        (peer, link) -> {
-          if (link.roundTripNanos() > nanosMax && warned.add(peer)) {
-            LOG.warn(
-                "a round trip to {} takes {} ms, but --timing {} allows up to {} ms{}",
-                peer,
-                TimeUnit.NANOSECONDS.toMillis(link.roundTripNanos()),
-                timing.name().toLowerCase(Locale.ROOT),
-                TimeUnit.NANOSECONDS.toMillis(nanosMax),
-                timing == Timing.LAN ? ": use --timing wan on all nodes" : "");
-          }
-        });
+    links.forEach((peer, link) -> {
+      if (link.roundTripNanos() > nanosMax && warned.add(peer)) {
+        LOG.warn(
+            "a round trip to {} takes {} ms, but --timing {} allows up to {} ms{}",
+            peer,
+            TimeUnit.NANOSECONDS.toMillis(link.roundTripNanos()),
+            timing.name().toLowerCase(Locale.ROOT),
+            TimeUnit.NANOSECONDS.toMillis(nanosMax),
+            timing == Timing.LAN ? ": use --timing wan on all nodes" : "");
+      }
+    });
     return warned;
   }
 }

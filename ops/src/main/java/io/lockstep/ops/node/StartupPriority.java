@@ -111,10 +111,9 @@ final class StartupPriority {
   private static boolean canRestore(SchedulingPolicy policy) {
     CompletableFuture<Boolean> back = new CompletableFuture<>();
     Thread.ofPlatform()
-        .start(
-            () ->
-                back.complete(
-                    policy.set(0, SchedulingPolicy.IDLE) && policy.set(0, SchedulingPolicy.USUAL)));
+        .start(() ->
+            back.complete(
+                policy.set(0, SchedulingPolicy.IDLE) && policy.set(0, SchedulingPolicy.USUAL)));
     return back.join();
   }
 

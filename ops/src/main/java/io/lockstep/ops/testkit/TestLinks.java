@@ -58,10 +58,9 @@ final class TestLinks {
     client
         .connect(port, HOST)
         .onFailure(_ -> socket.close())
-        .onSuccess(
-            node -> {
-              requests.to(node);
-              node.pipeTo(socket);
-            });
+        .onSuccess(node -> {
+          requests.to(node);
+          node.pipeTo(socket);
+        });
   }
 }

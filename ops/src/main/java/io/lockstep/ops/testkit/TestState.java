@@ -70,15 +70,14 @@ final class TestState {
         .map(Znode::path)
         .filter(path -> !ZnodePaths.isBuiltIn(path))
         .sorted(Comparator.reverseOrder())
-        .forEach(
-            path ->
-                commands.add(
-                    new Command.EditNodes(
-                        path,
-                        "",
-                        List.of(),
-                        view().revision(),
-                        new TreeWrite(List.of(new TreeStep.Delete(path, -1))))));
+        .forEach(path ->
+            commands.add(
+                new Command.EditNodes(
+                    path,
+                    "",
+                    List.of(),
+                    view().revision(),
+                    new TreeWrite(List.of(new TreeStep.Delete(path, -1))))));
     for (int i = 0; i < commands.size(); i += BATCH) {
       commands.subList(i, Math.min(i + BATCH, commands.size())).stream()
           .map(this::submit)

@@ -21,11 +21,10 @@ class BackgroundPriorityTest {
   void itLowersTheCallingThreadAlone() throws Exception {
     int before = niceOfThisThread();
     FutureTask<Integer> lowered =
-        new FutureTask<>(
-            () -> {
-              assertTrue(BackgroundPriority.lower());
-              return niceOfThisThread();
-            });
+        new FutureTask<>(() -> {
+          assertTrue(BackgroundPriority.lower());
+          return niceOfThisThread();
+        });
     Thread.ofPlatform().start(lowered);
     assertEquals(Math.min(19, before + 10), lowered.get());
     assertEquals(before, niceOfThisThread());
@@ -59,12 +58,11 @@ class BackgroundPriorityTest {
   void itLowersRelativeToTheCallingThread() throws Exception {
     int before = niceOfThisThread();
     FutureTask<Integer> twice =
-        new FutureTask<>(
-            () -> {
-              assertTrue(BackgroundPriority.lower());
-              assertTrue(BackgroundPriority.lower());
-              return niceOfThisThread();
-            });
+        new FutureTask<>(() -> {
+          assertTrue(BackgroundPriority.lower());
+          assertTrue(BackgroundPriority.lower());
+          return niceOfThisThread();
+        });
     Thread.ofPlatform().start(twice);
     assertEquals(Math.min(19, before + 20), twice.get());
   }

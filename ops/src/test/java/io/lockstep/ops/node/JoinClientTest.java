@@ -38,21 +38,20 @@ class JoinClientTest {
   /** Sends {@code response} on each connection, and reads until the client closes it. */
   private void serve(String response, boolean endOutput) {
     Thread.ofVirtual()
-        .start(
-            () -> {
-              while (!server.isClosed()) {
-                try (Socket client = server.accept()) {
-                  client.getInputStream().readNBytes(1);
-                  client.getOutputStream().write(response.getBytes(US_ASCII));
-                  if (endOutput) {
-                    client.shutdownOutput();
-                  }
-                  client.getInputStream().transferTo(OutputStream.nullOutputStream());
-                } catch (IOException closed) {
-                  // The client has reset the connection, or the test is over.
-                }
+        .start(() -> {
+          while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+              client.getInputStream().readNBytes(1);
+              client.getOutputStream().write(response.getBytes(US_ASCII));
+              if (endOutput) {
+                client.shutdownOutput();
               }
-            });
+              client.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (IOException closed) {
+              // The client has reset the connection, or the test is over.
+            }
+          }
+        });
   }
 
   private void send(String scheme, Duration timeout) throws Exception {

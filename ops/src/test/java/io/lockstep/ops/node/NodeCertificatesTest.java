@@ -158,13 +158,12 @@ class NodeCertificatesTest {
     AtomicBoolean usable = new AtomicBoolean();
     certificates
         .node()
-        .onChange(
-            next -> {
-              if (!usable.get()) {
-                throw new IllegalStateException("the port cannot use it");
-              }
-              return () -> {};
-            });
+        .onChange(next -> {
+          if (!usable.get()) {
+            throw new IllegalStateException("the port cannot use it");
+          }
+          return () -> {};
+        });
     ForeignCertificate root = ForeignCertificate.root("Root", 300);
     ForeignCertificate next = root.member(90);
     trust(next.writeTo(files, next), root);

@@ -58,14 +58,12 @@ class PeerLoopTest {
   void aTaskThatThrowsIsFatalAndEndsTheLoop() throws Exception {
     RuntimeException bug = new IllegalStateException("a bug");
     AtomicInteger later = new AtomicInteger();
-    onEventLoop(
-        () -> {
-          loop.execute(
-              () -> {
-                throw bug;
-              });
-          loop.execute(later::incrementAndGet);
-        });
+    onEventLoop(() -> {
+      loop.execute(() -> {
+        throw bug;
+      });
+      loop.execute(later::incrementAndGet);
+    });
     onEventLoop(() -> {});
     assertSame(bug, failures.getFirst());
     assertEquals(0, later.get());
@@ -87,22 +85,20 @@ class PeerLoopTest {
     NetServer server =
         vertx
             .createNetServer()
-            .connectHandler(
-                socket -> {
-                  socket.handler(bytes -> roundsBeforeRead.complete(rounds.get()));
-                  connected.complete(true);
-                })
+            .connectHandler(socket -> {
+              socket.handler(bytes -> roundsBeforeRead.complete(rounds.get()));
+              connected.complete(true);
+            })
             .listen(0, "127.0.0.1")
             .await();
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), server.actualPort())) {
       connected.get(30, TimeUnit.SECONDS);
       var _ =
-          eventLoop.submit(
-              () -> {
-                client.getOutputStream().write(1);
-                repeatUntil(roundsBeforeRead, rounds);
-                return true;
-              });
+          eventLoop.submit(() -> {
+            client.getOutputStream().write(1);
+            repeatUntil(roundsBeforeRead, rounds);
+            return true;
+          });
       int before = roundsBeforeRead.get(30, TimeUnit.SECONDS);
       assertTrue(before < 10_000, before + " rounds before the read");
     }

@@ -42,11 +42,10 @@ class StartupPriorityTest {
   @BeforeEach
   void requireTheRight() throws Exception {
     FutureTask<Boolean> thereAndBack =
-        new FutureTask<>(
-            () -> {
-              assertTrue(policy.set(0, SchedulingPolicy.IDLE), "to step behind needs no right");
-              return policy.set(0, SchedulingPolicy.USUAL);
-            });
+        new FutureTask<>(() -> {
+          assertTrue(policy.set(0, SchedulingPolicy.IDLE), "to step behind needs no right");
+          return policy.set(0, SchedulingPolicy.USUAL);
+        });
     Thread.ofPlatform().start(thereAndBack);
     assumeTrue(thereAndBack.get(), "needs CAP_SYS_NICE or an RLIMIT_NICE of 20");
   }
@@ -118,10 +117,9 @@ class StartupPriorityTest {
     priority.begin();
     await()
         .atMost(Duration.ofMinutes(2))
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().equals(MONITOR)));
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals(MONITOR)));
     assertTrue(wasLowered, "the priority was low in between");
     assertEquals(USUAL, Set.copyOf(policies()));
   }

@@ -88,12 +88,11 @@ class SurvivorTest {
 
   @Test
   void entriesAfterTheSnapshotAreAppliedAndUncertain() throws Exception {
-    member(
-        (directory, log, snapshots) -> {
-          log.append(entries);
-          save(snapshots, 4, 3);
-          log.compactTo(3);
-        });
+    member((directory, log, snapshots) -> {
+      log.append(entries);
+      save(snapshots, 4, 3);
+      log.compactTo(3);
+    });
     Survivor found = read();
     assertEquals(new EntryId(3, 4), found.snapshot());
     assertEquals(2, found.uncertainEntries());
@@ -115,11 +114,10 @@ class SurvivorTest {
 
   @Test
   void aLogThatConflictsWithTheSnapshotIsIgnored() throws Exception {
-    member(
-        (directory, log, snapshots) -> {
-          log.append(entries);
-          save(snapshots, 3, 2);
-        });
+    member((directory, log, snapshots) -> {
+      log.append(entries);
+      save(snapshots, 3, 2);
+    });
     Survivor found = read();
     assertEquals(new EntryId(2, 3), found.last());
     assertEquals(0, found.uncertainEntries());
@@ -129,22 +127,20 @@ class SurvivorTest {
   @Test
   void anInvalidDirectoryIsRefused() throws Exception {
     assertEquals(ExitCode.USAGE, assertThrows(StartupException.class, this::read).exitCode());
-    member(
-        (directory, log, snapshots) -> {
-          log.append(entries);
-          directory.repair().begin(new PendingRepair(new EntryId(1, 2), 6));
-        });
+    member((directory, log, snapshots) -> {
+      log.append(entries);
+      directory.repair().begin(new PendingRepair(new EntryId(1, 2), 6));
+    });
     refused("has lost log entries");
   }
 
   @Test
   void aDivergedStateIsRefused() throws Exception {
-    member(
-        (directory, log, snapshots) -> {
-          log.append(entries);
-          Found found = new Found(new StateDigest(6, 1, 17), new StateDigest(6, 1, 18));
-          directory.divergence().save(found);
-        });
+    member((directory, log, snapshots) -> {
+      log.append(entries);
+      Found found = new Found(new StateDigest(6, 1, 17), new StateDigest(6, 1, 18));
+      directory.divergence().save(found);
+    });
     refused("has a state that differs");
   }
 
@@ -174,11 +170,10 @@ class SurvivorTest {
 
   @Test
   void logWithoutTheEnforcedPermissionsIsRefusedUnlessTheOlderOnesAreAccepted() throws Exception {
-    member(
-        (directory, log, snapshots) -> {
-          log.append(entries);
-          directory.commit().saveForced(CommitMark.UNKNOWN.withAccessAtLeast(7));
-        });
+    member((directory, log, snapshots) -> {
+      log.append(entries);
+      directory.commit().saveForced(CommitMark.UNKNOWN.withAccessAtLeast(7));
+    });
     refused("has enforced the users and permissions of entry 7");
     assertEquals(6, Survivor.read(data, N2, true).last().index());
     Files.delete(data.resolve("commit"));

@@ -254,11 +254,10 @@ final class Applier<R> {
       release = Release.AWAITED;
       taker.dropState();
       hasher.dropState();
-      snapshotLoop.execute(
-          () -> {
-            release = Release.DONE;
-            nextTurn.schedule();
-          });
+      snapshotLoop.execute(() -> {
+        release = Release.DONE;
+        nextTurn.schedule();
+      });
     }
   }
 

@@ -39,12 +39,11 @@ final class KeptState {
     writing = true;
     try {
       stateOrThrow()
-          .writeTo(
-              chunk -> {
-                stateOrThrow();
-                bytes += chunk.length();
-                sink.put(chunk);
-              });
+          .writeTo(chunk -> {
+            stateOrThrow();
+            bytes += chunk.length();
+            sink.put(chunk);
+          });
     } finally {
       writing = false;
       state.set(null);

@@ -134,14 +134,12 @@ final class LogWriter {
 
   /** Closes the log after the turn that is running, then calls {@code whenClosed}. */
   void close(Runnable whenClosed) {
-    loop.execute(
-        () ->
-            guard(
-                () -> {
-                  closed = true;
-                  log.close();
-                  whenClosed.run();
-                }));
+    loop.execute(() ->
+        guard(() -> {
+          closed = true;
+          log.close();
+          whenClosed.run();
+        }));
   }
 
   Room room() {

@@ -122,14 +122,13 @@ public final class RaftNode<R> implements RaftHandle<R> {
     parts
         .loops()
         .apply()
-        .execute(
-            () ->
-                failure.guard(
-                    "recovery",
-                    () -> {
-                      applier.recover(snapshot);
-                      begin(recovery, whenStarted);
-                    }));
+        .execute(() ->
+            failure.guard(
+                "recovery",
+                () -> {
+                  applier.recover(snapshot);
+                  begin(recovery, whenStarted);
+                }));
   }
 
   /** Runs on the log loop or, if there is a snapshot, on the apply loop. */
@@ -173,13 +172,12 @@ public final class RaftNode<R> implements RaftHandle<R> {
     parts
         .loops()
         .raft()
-        .execute(
-            () -> {
-              closed = true;
-              turn();
-              applier.logStopped();
-              log.close(whenStopped);
-            });
+        .execute(() -> {
+          closed = true;
+          turn();
+          applier.logStopped();
+          log.close(whenStopped);
+        });
   }
 
   /** Passes on a message from {@code from}, an authenticated member of this cluster. */

@@ -63,12 +63,11 @@ final class Acceptor {
         .compose(ready -> names.addresses(address.host()))
         .compose(hosts -> listen(address, hosts.getFirst()))
         .map(NetServer::actualPort)
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    new PeerTransportException(
-                        "cannot listen for peers on " + address + ": " + failure.getMessage(),
-                        failure)));
+        .recover(failure ->
+            Future.failedFuture(
+                new PeerTransportException(
+                    "cannot listen for peers on " + address + ": " + failure.getMessage(),
+                    failure)));
   }
 
   private Future<NetServer> listen(PeerAddress address, InetAddress host) {

@@ -163,14 +163,13 @@ final class Dialer {
       }
       return answer
           .future()
-          .compose(
-              outcome -> {
-                record(outcome);
-                if (outcome instanceof Answer.Welcome welcome) {
-                  local.addresses.recordAnswer(peer, current, welcome.hello());
-                }
-                return isFinal(outcome) ? Future.succeededFuture(outcome) : next();
-              });
+          .compose(outcome -> {
+            record(outcome);
+            if (outcome instanceof Answer.Welcome welcome) {
+              local.addresses.recordAnswer(peer, current, welcome.hello());
+            }
+            return isFinal(outcome) ? Future.succeededFuture(outcome) : next();
+          });
     }
   }
 

@@ -65,11 +65,10 @@ final class HostResolver {
     }
     Promise<List<InetAddress>> inTime = Promise.promise();
     long timer = vertx.setTimer(timeoutMillis, id -> inTime.tryComplete(known));
-    current.onComplete(
-        found -> {
-          vertx.cancelTimer(timer);
-          inTime.tryComplete(found.succeeded() ? found.result() : known);
-        });
+    current.onComplete(found -> {
+      vertx.cancelTimer(timer);
+      inTime.tryComplete(found.succeeded() ? found.result() : known);
+    });
     return inTime.future();
   }
 
@@ -78,18 +77,17 @@ final class HostResolver {
     pendingLookups.put(host, answer.future());
     threads
         .executeBlocking(() -> List.of(lookup.addresses(host)), false)
-        .onComplete(
-            found -> {
-              pendingLookups.remove(host);
-              if (found.succeeded()) {
-                lastKnown.put(host, found.result());
-                answer.complete(found.result());
-              } else {
-                String why = "cannot resolve " + host + ": " + cause(host, found.cause());
-                log.unresolved(host, why, lastKnown.get(host));
-                answer.fail(new UnknownHostException(why));
-              }
-            });
+        .onComplete(found -> {
+          pendingLookups.remove(host);
+          if (found.succeeded()) {
+            lastKnown.put(host, found.result());
+            answer.complete(found.result());
+          } else {
+            String why = "cannot resolve " + host + ": " + cause(host, found.cause());
+            log.unresolved(host, why, lastKnown.get(host));
+            answer.fail(new UnknownHostException(why));
+          }
+        });
     return answer.future();
   }
 

@@ -278,11 +278,10 @@ final class IncomingSnapshot {
       return;
     }
     streams
-        .onDisk(
-            () -> {
-              target.abort();
-              return target;
-            })
+        .onDisk(() -> {
+          target.abort();
+          return target;
+        })
         .onComplete(
             deleted -> streams.release(this),
             failure -> {

@@ -178,14 +178,13 @@ final class OutgoingSnapshot {
     unsentBytes += length;
     open.socket()
         .write(VertxInternals.wrap(pooled))
-        .onComplete(
-            written -> {
-              pooled.release();
-              unsentBytes -= length;
-              if (written.succeeded()) {
-                sendNext();
-              }
-            });
+        .onComplete(written -> {
+          pooled.release();
+          unsentBytes -= length;
+          if (written.succeeded()) {
+            sendNext();
+          }
+        });
   }
 
   private void onBytes(Buffer chunk) {
@@ -266,11 +265,10 @@ final class OutgoingSnapshot {
         delivered ? "{} has received the snapshot" : "{} has not received the snapshot", peer);
     streams.remove(peer, this);
     streams
-        .onDisk(
-            () -> {
-              source.close();
-              return delivered;
-            })
+        .onDisk(() -> {
+          source.close();
+          return delivered;
+        })
         .onComplete(
             closed -> done.sent(delivered),
             failure -> {

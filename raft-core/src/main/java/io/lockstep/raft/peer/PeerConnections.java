@@ -75,21 +75,19 @@ final class PeerConnections {
     return discovery
         .run()
         .compose(this::awaitVeto)
-        .compose(
-            decision ->
-                switch (decision) {
-                  case FirstStart.Form form ->
-                      keep(keeper, local.identity().join(form.cluster(), form.members()));
-                  case FirstStart.Adopt adopt ->
-                      local.identity().hasCluster()
-                          ? Future.succeededFuture(local.identity())
-                          : keep(keeper, local.identity().join(adopt.cluster(), adopt.members()));
-                  case FirstStart.Refuse refuse ->
-                      Future.failedFuture(new PeerTransportException(refuse));
-                  case FirstStart.Wait wait ->
-                      throw new IllegalStateException(
-                          "discovery ended without a decision: " + wait);
-                });
+        .compose(decision ->
+            switch (decision) {
+              case FirstStart.Form form ->
+                  keep(keeper, local.identity().join(form.cluster(), form.members()));
+              case FirstStart.Adopt adopt ->
+                  local.identity().hasCluster()
+                      ? Future.succeededFuture(local.identity())
+                      : keep(keeper, local.identity().join(adopt.cluster(), adopt.members()));
+              case FirstStart.Refuse refuse ->
+                  Future.failedFuture(new PeerTransportException(refuse));
+              case FirstStart.Wait wait ->
+                  throw new IllegalStateException("discovery ended without a decision: " + wait);
+            });
   }
 
   /**
@@ -141,13 +139,12 @@ final class PeerConnections {
     }
     SortedMap<NodeId, OutgoingLink> old = links;
     links = Collections.unmodifiableSortedMap(all);
-    old.forEach(
-        (peer, link) -> {
-          if (all.get(peer) != link) {
-            link.close();
-            acceptor.drop(peer);
-          }
-        });
+    old.forEach((peer, link) -> {
+      if (all.get(peer) != link) {
+        link.close();
+        acceptor.drop(peer);
+      }
+    });
     if (local.receiver() != null) {
       all.values().forEach(OutgoingLink::dialNow);
     }
@@ -174,11 +171,10 @@ final class PeerConnections {
         .keep(formed)
         .onComplete(
             durable ->
-                loop.runOnContext(
-                    turn -> {
-                      local.setIdentity(formed);
-                      kept.complete(formed);
-                    }),
+                loop.runOnContext(turn -> {
+                  local.setIdentity(formed);
+                  kept.complete(formed);
+                }),
             kept::fail);
     return kept.future();
   }

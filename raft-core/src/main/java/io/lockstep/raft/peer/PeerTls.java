@@ -52,14 +52,13 @@ final class PeerTls {
 
   /** Loads the certificate now, and again whenever it is renewed. */
   Future<Void> prepare() {
-    source.onChange(
-        next -> {
-          Contexts made = contexts(next);
-          return () -> {
-            contexts = made;
-            log.info("new connections to peers use the new certificate");
-          };
-        });
+    source.onChange(next -> {
+      Contexts made = contexts(next);
+      return () -> {
+        contexts = made;
+        log.info("new connections to peers use the new certificate");
+      };
+    });
     return threads
         .executeBlocking(() -> contexts(source.current()))
         .onSuccess(made -> contexts = made)
@@ -126,14 +125,13 @@ final class PeerTls {
     handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
     handler
         .handshakeFuture()
-        .addListener(
-            ended -> {
-              if (ended.isSuccess()) {
-                done.tryComplete();
-              } else {
-                done.tryFail(ended.cause());
-              }
-            });
+        .addListener(ended -> {
+          if (ended.isSuccess()) {
+            done.tryComplete();
+          } else {
+            done.tryFail(ended.cause());
+          }
+        });
     channel.pipeline().addFirst("ssl", handler);
     return done.future();
   }

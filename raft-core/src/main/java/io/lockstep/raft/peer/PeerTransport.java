@@ -90,11 +90,10 @@ public final class PeerTransport implements Transport {
     Deployment made = new Deployment();
     return vertx
         .deployVerticle(made)
-        .map(
-            id -> {
-              deploymentId = id;
-              return made.boundPort;
-            });
+        .map(id -> {
+          deploymentId = id;
+          return made.boundPort;
+        });
   }
 
   /**
@@ -108,12 +107,8 @@ public final class PeerTransport implements Transport {
    */
   public Future<Identity> firstStart(Keeper keeper) {
     Promise<Identity> started = Promise.promise();
-    onLoop(
-        connections ->
-            connections
-                .firstStart(keeper)
-                .onSuccess(formed -> identity = formed)
-                .onComplete(started));
+    onLoop(connections ->
+        connections.firstStart(keeper).onSuccess(formed -> identity = formed).onComplete(started));
     return started.future();
   }
 
@@ -164,9 +159,8 @@ public final class PeerTransport implements Transport {
 
   @Override
   public void members(EntryId since, Membership membership, List<NodeId> others) {
-    onLoop(
-        connections ->
-            connections.setRoster(local.roster().next(local, since, membership, others)));
+    onLoop(connections ->
+        connections.setRoster(local.roster().next(local, since, membership, others)));
   }
 
   @Override
@@ -243,11 +237,10 @@ public final class PeerTransport implements Transport {
     public Future<?> deploy(Context context) {
       PeerConnections made = new PeerConnections(local, context, disk, lookup);
       return made.listen()
-          .onSuccess(
-              bound -> {
-                boundPort = bound;
-                peerConnections = made;
-              })
+          .onSuccess(bound -> {
+            boundPort = bound;
+            peerConnections = made;
+          })
           .onFailure(unbound -> made.close());
     }
 

@@ -79,15 +79,14 @@ final class SnapshotStreams {
    */
   <T> Future<T> onDisk(Callable<T> work) {
     Promise<T> outcome = Promise.promise();
-    disk.execute(
-        () -> {
-          try {
-            T result = call(work);
-            loop.runOnContext(turn -> outcome.complete(result));
-          } catch (IOException e) {
-            loop.runOnContext(turn -> outcome.fail(e));
-          }
-        });
+    disk.execute(() -> {
+      try {
+        T result = call(work);
+        loop.runOnContext(turn -> outcome.complete(result));
+      } catch (IOException e) {
+        loop.runOnContext(turn -> outcome.fail(e));
+      }
+    });
     return outcome.future();
   }
 

@@ -19,11 +19,10 @@ public final class HardStateFile implements HardStateStore {
 
   @Override
   public HardState load() throws IOException {
-    return file.read(
-        reader -> {
-          long term = reader.i64();
-          return new HardState(term, reader.bool() ? new NodeId(reader.text()) : null);
-        });
+    return file.read(reader -> {
+      long term = reader.i64();
+      return new HardState(term, reader.bool() ? new NodeId(reader.text()) : null);
+    });
   }
 
   @Override

@@ -12,92 +12,87 @@ public final class PlantedLeases {
 
   /** Starts the lease when the answers arrive, instead of when the round was sent. */
   public static CoreFactory leaseFromReceipt() {
-    return withLease(
-        term ->
-            new LeaderLease(term) {
-              @Override
-              void renew(long sentNanos) {
-                super.renew(term.member().nowNanos);
-              }
-            });
+    return withLease(term ->
+        new LeaderLease(term) {
+          @Override
+          void renew(long sentNanos) {
+            super.renew(term.member().nowNanos);
+          }
+        });
   }
 
   /** Keeps the lease after asking another node to campaign. */
   public static CoreFactory leaseSurvivesATransfer() {
-    return withLease(
-        term ->
-            new LeaderLease(term) {
-              @Override
-              void end() {}
-            });
+    return withLease(term ->
+        new LeaderLease(term) {
+          @Override
+          void end() {}
+        });
   }
 
   /** Renews the lease on every answer, even from a voter that may not know of the lease yet. */
   public static CoreFactory everyAnswerRenewsTheLease() {
-    return withLease(
-        term ->
-            new LeaderLease(term) {
-              @Override
-              boolean counts(Peer peer) {
-                return true;
-              }
-            });
+    return withLease(term ->
+        new LeaderLease(term) {
+          @Override
+          boolean counts(Peer peer) {
+            return true;
+          }
+        });
   }
 
   /** Votes immediately after a restart. */
   public static CoreFactory restartedVoterIsFree() {
-    return withElections(
-        (member, seed) ->
-            new LeaderElection(member, seed) {
-              private boolean contacted;
+    return withElections((member, seed) ->
+        new LeaderElection(member, seed) {
+          private boolean contacted;
 
-              @Override
-              void leaderContacted() {
-                contacted = true;
-                super.leaderContacted();
-              }
+          @Override
+          void leaderContacted() {
+            contacted = true;
+            super.leaderContacted();
+          }
 
-              @Override
-              boolean boundByLease() {
-                return contacted && super.boundByLease();
-              }
+          @Override
+          boolean boundByLease() {
+            return contacted && super.boundByLease();
+          }
 
-              @Override
-              boolean startedWithin(long nanos) {
-                return false;
-              }
-            });
+          @Override
+          boolean startedWithin(long nanos) {
+            return false;
+          }
+        });
   }
 
   /** Elects a new leader as soon as the leader's process seems to have ended. */
   public static CoreFactory trustsHints() {
-    return withElections(
-        (member, seed) ->
-            new LeaderElection(member, seed) {
-              private boolean gone;
+    return withElections((member, seed) ->
+        new LeaderElection(member, seed) {
+          private boolean gone;
 
-              @Override
-              void leaderContacted() {
-                gone = false;
-                super.leaderContacted();
-              }
+          @Override
+          void leaderContacted() {
+            gone = false;
+            super.leaderContacted();
+          }
 
-              @Override
-              boolean mayCampaignEarly() {
-                return true;
-              }
+          @Override
+          boolean mayCampaignEarly() {
+            return true;
+          }
 
-              @Override
-              void campaignSoon(NodeId leader) {
-                gone = true;
-                super.campaignSoon(leader);
-              }
+          @Override
+          void campaignSoon(NodeId leader) {
+            gone = true;
+            super.campaignSoon(leader);
+          }
 
-              @Override
-              boolean boundByLease() {
-                return !gone && super.boundByLease();
-              }
-            });
+          @Override
+          boolean boundByLease() {
+            return !gone && super.boundByLease();
+          }
+        });
   }
 
   /**
@@ -105,13 +100,12 @@ public final class PlantedLeases {
    * the term changes.
    */
   public static CoreFactory voterUsesOwnLeaseLength() {
-    return withElections(
-        (member, seed) ->
-            new LeaderElection(member, seed) {
-              @Override
-              boolean boundByLease() {
-                return false;
-              }
-            });
+    return withElections((member, seed) ->
+        new LeaderElection(member, seed) {
+          @Override
+          boolean boundByLease() {
+            return false;
+          }
+        });
   }
 }

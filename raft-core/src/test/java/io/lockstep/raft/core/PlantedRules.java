@@ -80,38 +80,35 @@ public final class PlantedRules {
 
   /** Votes again in a term in which it has voted. */
   public static CoreFactory twoVotesInOneTerm() {
-    return withElections(
-        (member, seed) ->
-            new LeaderElection(member, seed) {
-              @Override
-              boolean mayVoteFor(NodeId candidate) {
-                return true;
-              }
-            });
+    return withElections((member, seed) ->
+        new LeaderElection(member, seed) {
+          @Override
+          boolean mayVoteFor(NodeId candidate) {
+            return true;
+          }
+        });
   }
 
   /** Votes for a candidate whose log is behind its own. */
   public static CoreFactory votesForOutdatedLogs() {
-    return withElections(
-        (member, seed) ->
-            new LeaderElection(member, seed) {
-              @Override
-              boolean upToDate(EntryId candidatesLast) {
-                return true;
-              }
-            });
+    return withElections((member, seed) ->
+        new LeaderElection(member, seed) {
+          @Override
+          boolean upToDate(EntryId candidatesLast) {
+            return true;
+          }
+        });
   }
 
   /** Votes and campaigns although it has lost entries that it may have acknowledged. */
   public static CoreFactory votesUnderRepair() {
-    return withElections(
-        (member, seed) ->
-            new LeaderElection(member, seed) {
-              @Override
-              boolean canVote() {
-                return true;
-              }
-            });
+    return withElections((member, seed) ->
+        new LeaderElection(member, seed) {
+          @Override
+          boolean canVote() {
+            return true;
+          }
+        });
   }
 
   /**
@@ -119,98 +116,91 @@ public final class PlantedRules {
    * added.
    */
   public static CoreFactory foundersListLetsJoinedAct() {
-    return withElections(
-        (member, seed) ->
-            new LeaderElection(member, seed) {
-              @Override
-              boolean canVote() {
-                return !member.repair.active();
-              }
-            });
+    return withElections((member, seed) ->
+        new LeaderElection(member, seed) {
+          @Override
+          boolean canVote() {
+            return !member.repair.active();
+          }
+        });
   }
 
   /** During a repair, acknowledges entries that it has lost but the leader believes it has. */
   public static CoreFactory claimsWhatItLost() {
-    return withFollower(
-        (member, leader) ->
-            new Follower(member, leader) {
-              @Override
-              void heartbeat(Message.Heartbeat message) {
-                super.heartbeat(message);
-                if (member.repair.active()) {
-                  long believed = message.commit();
-                  member.send(leader, new Message.Appended(member.term(), believed, 0));
-                }
-              }
-            });
+    return withFollower((member, leader) ->
+        new Follower(member, leader) {
+          @Override
+          void heartbeat(Message.Heartbeat message) {
+            super.heartbeat(message);
+            if (member.repair.active()) {
+              long believed = message.commit();
+              member.send(leader, new Message.Appended(member.term(), believed, 0));
+            }
+          }
+        });
   }
 
   /** Commits an entry of an earlier term because a majority holds it. */
   public static CoreFactory commitsOldTermsByCounting() {
-    return withReplication(
-        member ->
-            new Replication(member) {
-              @Override
-              boolean mayCommit(long index) {
-                return true;
-              }
-            });
+    return withReplication(member ->
+        new Replication(member) {
+          @Override
+          boolean mayCommit(long index) {
+            return true;
+          }
+        });
   }
 
   /** Counts its own copy of an entry before it is on its disk. */
   public static CoreFactory leaderCountsUnflushed() {
-    return withReplication(
-        member ->
-            new Replication(member) {
-              @Override
-              long ownMatch() {
-                return member.log.lastIndex();
-              }
-            });
+    return withReplication(member ->
+        new Replication(member) {
+          @Override
+          long ownMatch() {
+            return member.log.lastIndex();
+          }
+        });
   }
 
   /** Confirms a read round that no peer has answered. */
   public static CoreFactory roundsConfirmThemselves() {
-    return withReplication(
-        member ->
-            new Replication(member) {
-              @Override
-              long quorumRound() {
-                return Long.MAX_VALUE;
-              }
-            });
+    return withReplication(member ->
+        new Replication(member) {
+          @Override
+          long quorumRound() {
+            return Long.MAX_VALUE;
+          }
+        });
   }
 
   /** Appends entries if the previous index exists, without comparing the previous term. */
   public static CoreFactory appendsWithoutPreviousCheck() {
-    return withFollower(
-        (member, leader) ->
-            new Follower(member, leader) {
-              @Override
-              boolean holdsPrevious(EntryId previous) {
-                return previous.index() <= member.log.lastIndex();
-              }
-            });
+    return withFollower((member, leader) ->
+        new Follower(member, leader) {
+          @Override
+          boolean holdsPrevious(EntryId previous) {
+            return previous.index() <= member.log.lastIndex();
+          }
+        });
   }
 
   /** Reports entries to the leader as stored before they are on the disk. */
   public static CoreFactory repliesBeforeFlush() {
-    return withFollower(
-        (member, leader) ->
-            new Follower(member, leader) {
-              private long end;
+    return withFollower((member, leader) ->
+        new Follower(member, leader) {
+          private long end;
 
-              @Override
-              void append(Message.Append message) {
-                end = message.previous().index() + message.entries().size();
-                super.append(message);
-              }
+          @Override
+          void append(Message.Append message) {
+            end = message.previous().index() + message.entries().size();
+            super.append(message);
+          }
 
-              @Override
-              long durableMatch() {
-                return Math.min(end, member.log.lastIndex());
-              }
-            });
+          @Override
+          long durableMatch() {
+            return Math.min(end, member.log.lastIndex());
+          }
+        });
   }
 
   /** Sends its vote before the vote is on its disk. */
@@ -231,14 +221,13 @@ public final class PlantedRules {
 
   /** Serves reads before it has committed an entry of its own term. */
   public static CoreFactory readsBeforeFirstCommit() {
-    return withReads(
-        (term, lease) ->
-            new LeaderReads(term, lease) {
-              @Override
-              boolean mayServe() {
-                return true;
-              }
-            });
+    return withReads((term, lease) ->
+        new LeaderReads(term, lease) {
+          @Override
+          boolean mayServe() {
+            return true;
+          }
+        });
   }
 
   /**
@@ -246,26 +235,24 @@ public final class PlantedRules {
    * follower are not a quorum.
    */
   public static CoreFactory everyRequestConfirms() {
-    return withReplication(
-        member ->
-            new Replication(member) {
-              @Override
-              boolean isQuorumWith(Peer other) {
-                return true;
-              }
-            });
+    return withReplication(member ->
+        new Replication(member) {
+          @Override
+          boolean isQuorumWith(Peer other) {
+            return true;
+          }
+        });
   }
 
   /** Confirms a read with the timestamp of the last entry instead of the current cluster time. */
   public static CoreFactory confirmsTheLastStamp() {
-    return withReads(
-        (term, lease) ->
-            new LeaderReads(term, lease) {
-              @Override
-              long clusterTimeMillis() {
-                return term.member().log.lastStampMillis();
-              }
-            });
+    return withReads((term, lease) ->
+        new LeaderReads(term, lease) {
+          @Override
+          long clusterTimeMillis() {
+            return term.member().log.lastStampMillis();
+          }
+        });
   }
 
   /** Serves a read before its read index is applied. */
@@ -302,30 +289,28 @@ public final class PlantedRules {
 
   /** Uses a membership only once it is committed. */
   public static CoreFactory membershipAtCommit() {
-    return withMemberships(
-        (index, base, entries) ->
-            new MembershipHistory(index, base, entries) {
-              @Override
-              MembershipView view(NodeId self, long committed) {
-                MembershipView real = super.view(self, committed);
-                return new MembershipView(
-                    real.index(),
-                    real.possible().getFirst(),
-                    real.committed(),
-                    real.possible(),
-                    real.peers());
-              }
-            });
+    return withMemberships((index, base, entries) ->
+        new MembershipHistory(index, base, entries) {
+          @Override
+          MembershipView view(NodeId self, long committed) {
+            MembershipView real = super.view(self, committed);
+            return new MembershipView(
+                real.index(),
+                real.possible().getFirst(),
+                real.committed(),
+                real.possible(),
+                real.peers());
+          }
+        });
   }
 
   /** Keeps using a membership after its entry was truncated. */
   public static CoreFactory truncationKeepsMembership() {
-    return withMemberships(
-        (index, base, entries) ->
-            new MembershipHistory(index, base, entries) {
-              @Override
-              void truncateFrom(long from) {}
-            });
+    return withMemberships((index, base, entries) ->
+        new MembershipHistory(index, base, entries) {
+          @Override
+          void truncateFrom(long from) {}
+        });
   }
 
   /** Requires only a majority of the new voters during joint consensus. */
@@ -360,31 +345,29 @@ public final class PlantedRules {
 
   /** Stays leader after it was removed. */
   public static CoreFactory removedLeaderGoesOn() {
-    return withReconfiguration(
-        (term, proposals) ->
-            new Reconfiguration(term, proposals) {
-              @Override
-              boolean mustLeave() {
-                return false;
-              }
-            });
+    return withReconfiguration((term, proposals) ->
+        new Reconfiguration(term, proposals) {
+          @Override
+          boolean mustLeave() {
+            return false;
+          }
+        });
   }
 
   /** Changes voters in one step, even before an entry of its term is committed (Ongaro 2015). */
   public static CoreFactory votersChangeAtOnce() {
-    return withReconfiguration(
-        (term, proposals) ->
-            new Reconfiguration(term, proposals) {
-              @Override
-              boolean established() {
-                return true;
-              }
+    return withReconfiguration((term, proposals) ->
+        new Reconfiguration(term, proposals) {
+          @Override
+          boolean established() {
+            return true;
+          }
 
-              @Override
-              Membership after(MembershipChange change) {
-                return super.after(change).settled();
-              }
-            });
+          @Override
+          Membership after(MembershipChange change) {
+            return super.after(change).settled();
+          }
+        });
   }
 
   /** Reports a snapshot to the leader as installed while it is still being installed. */

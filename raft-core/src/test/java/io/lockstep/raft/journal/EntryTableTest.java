@@ -83,11 +83,10 @@ class EntryTableTest {
       assertEquals(base.index() + 1, table.first());
       assertEquals(expected.isEmpty(), table.isEmpty());
       assertEquals(base.term(), table.term(base.index()));
-      expected.forEach(
-          (index, location) ->
-              assertEquals(
-                  location,
-                  new Location(table.term(index), table.segment(index), table.position(index))));
+      expected.forEach((index, location) ->
+          assertEquals(
+              location,
+              new Location(table.term(index), table.segment(index), table.position(index))));
       for (long sought = segment - 3; sought <= segment + 1; sought++) {
         assertEquals(firstIn(sought), table.firstIn(sought));
       }

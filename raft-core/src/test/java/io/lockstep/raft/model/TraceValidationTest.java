@@ -85,13 +85,12 @@ class TraceValidationTest {
 
   private long elections() {
     return traces.stream()
-        .mapToLong(
-            trace ->
-                trace.stream()
-                    .filter(step -> step.role() == RecordedStep.ModelRole.LEADER)
-                    .mapToLong(RecordedStep::term)
-                    .distinct()
-                    .count())
+        .mapToLong(trace ->
+            trace.stream()
+                .filter(step -> step.role() == RecordedStep.ModelRole.LEADER)
+                .mapToLong(RecordedStep::term)
+                .distinct()
+                .count())
         .sum();
   }
 

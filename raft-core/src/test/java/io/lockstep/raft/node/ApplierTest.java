@@ -41,12 +41,11 @@ class ApplierTest {
     Applier<String> applier = new Applier<>(context, new SnapshotTaker(context, log), log);
     Thread applying =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  while (applier.appliedEntries() < BATCHES && failed.getCount() > 0) {
-                    turn.get().run();
-                  }
-                });
+            .start(() -> {
+              while (applier.appliedEntries() < BATCHES && failed.getCount() > 0) {
+                turn.get().run();
+              }
+            });
     for (int index = 1; index <= BATCHES && failed.getCount() > 0; index++) {
       awaitApplied(applier, index - 1);
       applier.add(NodeFixture.entries(index, index, 1), List.of());

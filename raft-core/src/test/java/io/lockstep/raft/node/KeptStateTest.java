@@ -13,11 +13,10 @@ import org.junit.jupiter.api.Test;
 /** A snapshot keeps its state no longer than it must. */
 class KeptStateTest {
   private final KeptState state =
-      new KeptState(
-          sink -> {
-            sink.put(Bytes.utf8("one"));
-            sink.put(Bytes.utf8("two"));
-          });
+      new KeptState(sink -> {
+        sink.put(Bytes.utf8("one"));
+        sink.put(Bytes.utf8("two"));
+      });
 
   @Test
   void stateIsKeptUntilItsLastChunk() throws IOException {

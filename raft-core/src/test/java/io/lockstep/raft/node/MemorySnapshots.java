@@ -54,11 +54,10 @@ public final class MemorySnapshots implements SnapshotStore {
       throw fails;
     }
     List<Bytes> chunks = new ArrayList<>();
-    state.writeTo(
-        chunk -> {
-          chunks.add(chunk);
-          afterChunk.run();
-        });
+    state.writeTo(chunk -> {
+      chunks.add(chunk);
+      afterChunk.run();
+    });
     trace.accept("save " + meta.last().index());
     Stored stored = new Stored(meta, List.copyOf(chunks));
     newest.accumulateAndGet(stored, MemorySnapshots::newer);

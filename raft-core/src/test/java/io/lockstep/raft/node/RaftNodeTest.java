@@ -64,11 +64,10 @@ class RaftNodeTest {
   private void proposeAtEachReadingOfTheClock(int more) {
     node.propose(Long.toString(node.time.nanoTime()));
     if (more > 0) {
-      node.time.duringNextReading(
-          () -> {
-            node.time.pause(Duration.ofMillis(5));
-            proposeAtEachReadingOfTheClock(more - 1);
-          });
+      node.time.duringNextReading(() -> {
+        node.time.pause(Duration.ofMillis(5));
+        proposeAtEachReadingOfTheClock(more - 1);
+      });
     }
   }
 

@@ -46,23 +46,21 @@ class ThreadLoopTest {
     for (int p = 0; p < producers; p++) {
       int producer = p;
       Thread.ofPlatform()
-          .start(
-              () -> {
-                for (int i = 0; i < tasks; i++) {
-                  int number = i;
-                  awaitShortQueue();
-                  loop.execute(
-                      () -> {
-                        boolean right =
-                            next[producer]++ == number
-                                && Thread.currentThread().getName().equals("loop-test");
-                        outOfOrder.addAndGet(right ? 0 : 1);
-                        if (number == tasks - 1) {
-                          done.countDown();
-                        }
-                      });
+          .start(() -> {
+            for (int i = 0; i < tasks; i++) {
+              int number = i;
+              awaitShortQueue();
+              loop.execute(() -> {
+                boolean right =
+                    next[producer]++ == number
+                        && Thread.currentThread().getName().equals("loop-test");
+                outOfOrder.addAndGet(right ? 0 : 1);
+                if (number == tasks - 1) {
+                  done.countDown();
                 }
               });
+            }
+          });
     }
     assertTrue(done.await(60, TimeUnit.SECONDS), "a task was lost or a wake-up missed");
     assertEquals(0, outOfOrder.get());
@@ -128,10 +126,9 @@ class ThreadLoopTest {
   void aTaskThatThrowsEndsTheLoopAndIsReported() throws InterruptedException {
     AtomicInteger after = new AtomicInteger();
     loop.start();
-    loop.execute(
-        () -> {
-          throw new IllegalStateException("a bug");
-        });
+    loop.execute(() -> {
+      throw new IllegalStateException("a bug");
+    });
     loop.execute(after::incrementAndGet);
     assertTrue(loop.awaitEnd(LONG));
     assertEquals(1, fatal.size());

@@ -108,11 +108,10 @@ class ThreadedClusterTest {
       await()
           .pollInterval(Duration.ofMillis(2))
           .atMost(LONG)
-          .until(
-              () -> {
-                found.set(cluster.leading());
-                return found.get() != null;
-              });
+          .until(() -> {
+            found.set(cluster.leading());
+            return found.get() != null;
+          });
     }
     return found.get();
   }

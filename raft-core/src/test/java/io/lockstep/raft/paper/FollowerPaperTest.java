@@ -84,11 +84,10 @@ class FollowerPaperTest {
     assertEquals(List.of(id(1, 1), id(3, 2)), ids(subject));
     List<Effect> disk =
         effects.stream()
-            .filter(
-                e ->
-                    e instanceof Effect.TruncateLog
-                        || e instanceof Effect.AppendLog
-                        || e instanceof Effect.SaveHardState)
+            .filter(e ->
+                e instanceof Effect.TruncateLog
+                    || e instanceof Effect.AppendLog
+                    || e instanceof Effect.SaveHardState)
             .toList();
     assertEquals(
         List.of(

@@ -82,11 +82,10 @@ class FirstStartOverSocketsTest {
     Promise<Identity> asked = Promise.promise();
     TestNode one = listening(emptied(N1));
     Future<Identity> start =
-        one.transport.firstStart(
-            formed -> {
-              asked.complete(formed);
-              return durable.future();
-            });
+        one.transport.firstStart(formed -> {
+          asked.complete(formed);
+          return durable.future();
+        });
     listening(emptied(N2)).transport.firstStart(formed -> Promise.<Void>promise().future());
     listening(emptied(N3)).transport.firstStart(formed -> Promise.<Void>promise().future());
     Identity formed = get(asked.future());
@@ -102,11 +101,10 @@ class FirstStartOverSocketsTest {
   void aNodeThatCrashedAdoptsTheClusterOfTheOthers() {
     TestNode one = listening(emptied(N1));
     Promise<Identity> asked = Promise.promise();
-    one.transport.firstStart(
-        formed -> {
-          asked.tryComplete(formed);
-          return Promise.<Void>promise().future();
-        });
+    one.transport.firstStart(formed -> {
+      asked.tryComplete(formed);
+      return Promise.<Void>promise().future();
+    });
     Future<Identity> two = listening(emptied(N2)).transport.firstStart(f -> kept());
     Future<Identity> three = listening(emptied(N3)).transport.firstStart(f -> kept());
     get(asked.future());
@@ -130,11 +128,9 @@ class FirstStartOverSocketsTest {
     String text = refused.getMessage();
     assertTrue(text.contains("data directory of n2 is not the one"), text);
     assertTrue(text.contains("remove n2 from the cluster and add it again"), text);
-    until(
-        () ->
-            one.refused(RejectionReason.WRONG_STORAGE)
-                    + three.refused(RejectionReason.WRONG_STORAGE)
-                > 0);
+    until(() ->
+        one.refused(RejectionReason.WRONG_STORAGE) + three.refused(RejectionReason.WRONG_STORAGE)
+            > 0);
     two.close();
     one.transport.send(N3, new Message.TimeoutNow(1));
     until(() -> three.messages.size() == 1);

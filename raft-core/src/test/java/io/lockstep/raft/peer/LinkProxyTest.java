@@ -224,10 +224,9 @@ class LinkProxyTest {
   /** Checks that a new message arrives. */
   private void assertPasses(long term) {
     Message message = new Message.TimeoutNow(term);
-    until(
-        () -> {
-          one.transport.send(N2, message);
-          return two.messages.contains(message);
-        });
+    until(() -> {
+      one.transport.send(N2, message);
+      return two.messages.contains(message);
+    });
   }
 }

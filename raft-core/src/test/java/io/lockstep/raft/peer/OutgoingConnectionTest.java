@@ -53,14 +53,13 @@ class OutgoingConnectionTest {
     get(closed.future());
     Context loop = vertx.getOrCreateContext();
     Promise<Integer> seen = Promise.promise();
-    loop.runOnContext(
-        turn -> {
-          OutgoingConnection connection = connection(loop, socket);
-          connection.begin();
-          connection.close();
-          connection.close();
-          seen.complete(downs.get());
-        });
+    loop.runOnContext(turn -> {
+      OutgoingConnection connection = connection(loop, socket);
+      connection.begin();
+      connection.close();
+      connection.close();
+      seen.complete(downs.get());
+    });
     assertEquals(1, get(seen.future()), "told once, although it was given up twice");
   }
 
@@ -94,13 +93,12 @@ class OutgoingConnectionTest {
       loop.runOnContext(
           turn -> client.connect(server.getLocalPort(), "127.0.0.1").onComplete(opened));
       OutgoingConnection connection = connection(loop, get(opened.future()));
-      loop.runOnContext(
-          turn -> {
-            for (int i = 0; i < 20; i++) {
-              connection.offer(Bytes.wrap(new byte[300_000]));
-            }
-            connection.offer(Bytes.utf8("renewed"));
-          });
+      loop.runOnContext(turn -> {
+        for (int i = 0; i < 20; i++) {
+          connection.offer(Bytes.wrap(new byte[300_000]));
+        }
+        connection.offer(Bytes.utf8("renewed"));
+      });
       try (Socket peer = server.accept()) {
         byte[] first = peer.getInputStream().readNBytes(400_000);
         assertTrue(new String(first, StandardCharsets.ISO_8859_1).contains("renewed"));

@@ -153,11 +153,10 @@ class OutgoingLinkTest {
   @Test
   void anUnreachablePeerIsLoggedOnce() throws Exception {
     List<String> lines =
-        logged(
-            () -> {
-              server.close();
-              until(() -> node.transport.stats().dialsFailed() > 10);
-            });
+        logged(() -> {
+          server.close();
+          until(() -> node.transport.stats().dialsFailed() > 10);
+        });
     String expected = "cannot reach n2 at 127.0.0.1:" + ports.get(N2);
     assertEquals(1, lines.stream().filter(line -> line.startsWith(expected)).count(), "" + lines);
   }
@@ -232,11 +231,10 @@ class OutgoingLinkTest {
     SortedMap<NodeId, Integer> mistaken = new TreeMap<>(ports);
     mistaken.put(N2, ports.get(N1));
     List<String> lines =
-        logged(
-            () -> {
-              node = TestNode.started(vertx, OWN, mistaken);
-              until(() -> node.transport.stats().dialsFailed() > 10);
-            });
+        logged(() -> {
+          node = TestNode.started(vertx, OWN, mistaken);
+          until(() -> node.transport.stats().dialsFailed() > 10);
+        });
     assertTrue(
         lines.stream().anyMatch(line -> line.contains("address of this node itself")),
         lines::toString);

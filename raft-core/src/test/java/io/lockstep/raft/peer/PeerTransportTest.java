@@ -163,13 +163,12 @@ class PeerTransportTest {
         long sender = s;
         senders.add(
             Thread.ofPlatform()
-                .start(
-                    () -> {
-                      for (int i = 0; i < 1_000; i++) {
-                        one.transport.send(N2, new Message.Heartbeat(1, sender, i));
-                        assertTrue(one.transport.sendService(N2, Bytes.utf8(sender + " " + i)));
-                      }
-                    }));
+                .start(() -> {
+                  for (int i = 0; i < 1_000; i++) {
+                    one.transport.send(N2, new Message.Heartbeat(1, sender, i));
+                    assertTrue(one.transport.sendService(N2, Bytes.utf8(sender + " " + i)));
+                  }
+                }));
       }
       for (Thread sender : senders) {
         sender.join();

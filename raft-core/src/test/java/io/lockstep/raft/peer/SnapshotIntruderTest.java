@@ -211,10 +211,9 @@ class SnapshotIntruderTest {
         assertTrue(peer.closedByPeer());
       }
     }
-    until(
-        () ->
-            node.refused(RejectionReason.UNEXPECTED) == 2
-                && node.refused(RejectionReason.MALFORMED) == attacks.size() - 2);
+    until(() ->
+        node.refused(RejectionReason.UNEXPECTED) == 2
+            && node.refused(RejectionReason.MALFORMED) == attacks.size() - 2);
     assertEquals(List.of(), node.snapshots.trace);
     assertAGoodOneComesIn();
   }

@@ -158,13 +158,12 @@ class SnapshotTransferTest {
     for (int i = 0; i < places.length; i++) {
       receiver.snapshots.failsAt = places[i];
       int notStored = i + 1;
-      until(
-          () -> {
-            // Retry: the receiver answers SNAPSHOT_IN_PROGRESS while it still discards the previous
-            // snapshot, and that is not the refusal under test.
-            assertFalse(outcome(send(sender, 7, new Source(30, 100_000, -1))));
-            return receiver.refused(RejectionReason.NOT_STORED) == notStored;
-          });
+      until(() -> {
+        // Retry: the receiver answers SNAPSHOT_IN_PROGRESS while it still discards the previous
+        // snapshot, and that is not the refusal under test.
+        assertFalse(outcome(send(sender, 7, new Source(30, 100_000, -1))));
+        return receiver.refused(RejectionReason.NOT_STORED) == notStored;
+      });
       until(() -> receiver.snapshots.count("abort") == notStored);
     }
     assertEquals(0, receiver.snapshots.count("received"));

@@ -56,11 +56,10 @@ final class LeaseScenario implements Scenario {
 
   private Workload<Long> workload(SimCluster<Long> cluster) {
     long[] before = new long[cluster.nodes().size()];
-    cluster.observe(
-        (node, status) -> {
-          reads.add(Math.max(0, status.leaseReads() - before[node.index()]));
-          before[node.index()] = status.leaseReads();
-        });
+    cluster.observe((node, status) -> {
+      reads.add(Math.max(0, status.leaseReads() - before[node.index()]));
+      before[node.index()] = status.leaseReads();
+    });
     return new RaftWorkload(cluster);
   }
 

@@ -106,11 +106,10 @@ final class SimFiles {
 
   void rename(String from, String to) {
     Content content = Objects.requireNonNull(visible.get(from), from);
-    change(
-        names -> {
-          names.remove(from);
-          names.put(to, content);
-        });
+    change(names -> {
+      names.remove(from);
+      names.put(to, content);
+    });
   }
 
   void delete(String name) {

@@ -163,11 +163,10 @@ final class SimTransfer {
     SimTransport end = target;
     if (end != null) {
       end.snapshotLoop()
-          .execute(
-              () -> {
-                end.ends(this);
-                abort(sink);
-              });
+          .execute(() -> {
+            end.ends(this);
+            abort(sink);
+          });
     }
     sender.snapshotLoop().execute(() -> finish(false));
   }

@@ -149,10 +149,9 @@ final class LatchOnceCommands {
     return draft.run.waits()
         && job != null
         && job.runs().stream()
-            .anyMatch(
-                run ->
-                    run.period().equals(claim.period())
-                        && run.start().cause() == RunStart.Cause.REGULAR);
+            .anyMatch(run ->
+                run.period().equals(claim.period())
+                    && run.start().cause() == RunStart.Cause.REGULAR);
   }
 
   private static Result grant(Draft draft, ClaimOnce claim, long dueMillis) {

@@ -145,10 +145,9 @@ final class LockGrants {
     List<LeaseId> ownLeases = ending.stream().filter(Grant::ownsLease).map(Grant::lease).toList();
     // Remove their waiters first, so that none of these leases gets another lock before it ends.
     ownLeases.forEach(id -> removeWaitersOf(draft, id, freed));
-    ownLeases.forEach(
-        id ->
-            LeaseCommands.endWithLocks(
-                draft, draft.leases.require(id), LeaseEnd.REVOKED, GrantEnd.FORCED, reason, freed));
+    ownLeases.forEach(id ->
+        LeaseCommands.endWithLocks(
+            draft, draft.leases.require(id), LeaseEnd.REVOKED, GrantEnd.FORCED, reason, freed));
     grantNext(draft, freed);
   }
 

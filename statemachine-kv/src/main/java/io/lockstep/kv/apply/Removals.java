@@ -173,11 +173,10 @@ public final class Removals {
     ShardGroup group = state.shards().groups().get(release.group());
     return group != null
         && release.shards().stream()
-            .anyMatch(
-                shard -> {
-                  ShardGrant grant = group.grant(shard, release.lease());
-                  return grant != null && grant.isMoving();
-                });
+            .anyMatch(shard -> {
+              ShardGrant grant = group.grant(shard, release.lease());
+              return grant != null && grant.isMoving();
+            });
   }
 
   private static boolean hasWorker(State state, RemoveWorker remove) {

@@ -79,9 +79,8 @@ final class ShardEvents {
           .computeIfAbsent(group.grants().require(shard).token(), _ -> new ArrayList<>())
           .add(shard);
     }
-    byToken.forEach(
-        (token, shards) ->
-            events.add(of(revision, 0, ShardChange.ACQUIRED, group, worker, shards, token)));
+    byToken.forEach((token, shards) ->
+        events.add(of(revision, 0, ShardChange.ACQUIRED, group, worker, shards, token)));
     if (!worker.moving().isEmpty()) {
       events.add(of(revision, 0, ShardChange.MOVING, group, worker, worker.moving().list(), 0));
     }

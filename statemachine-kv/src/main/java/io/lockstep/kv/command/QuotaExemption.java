@@ -61,11 +61,10 @@ public enum QuotaExemption {
     List<Operation> otherwise = transaction.otherwise();
     return Stream.concat(
             transaction.then().stream(), otherwise == null ? Stream.empty() : otherwise.stream())
-        .flatMap(
-            step ->
-                step instanceof Operation.Nested(Transaction inner)
-                    ? operationsOf(inner)
-                    : Stream.of(step));
+        .flatMap(step ->
+            step instanceof Operation.Nested(Transaction inner)
+                ? operationsOf(inner)
+                : Stream.of(step));
   }
 
   /** A delete may read the range that it deletes, as etcd's {@code prev_kv} does. */

@@ -58,10 +58,9 @@ public record Transaction(
 
   /** Whether an addition in this transaction, or in a nested one, has bounds. */
   boolean hasBounds() {
-    return anyOperation(
-        step ->
-            step instanceof Operation.Add add && !add.bounds().isNone()
-                || step instanceof Operation.Nested(Transaction inner) && inner.hasBounds());
+    return anyOperation(step ->
+        step instanceof Operation.Add add && !add.bounds().isNone()
+            || step instanceof Operation.Nested(Transaction inner) && inner.hasBounds());
   }
 
   /** Whether this transaction, or a nested one, compares a counter or gives one a time to live. */
@@ -72,10 +71,9 @@ public record Transaction(
         return true;
       }
     }
-    return anyOperation(
-        step ->
-            step instanceof Operation.Add add && add.ttl() != null
-                || step instanceof Operation.Nested(Transaction inner) && inner.needsTenthLevel());
+    return anyOperation(step ->
+        step instanceof Operation.Add add && add.ttl() != null
+            || step instanceof Operation.Nested(Transaction inner) && inner.needsTenthLevel());
   }
 
   /** Whether an operation of either branch matches. Does not look into nested transactions. */

@@ -22,14 +22,13 @@ final class Steps {
 
   /** Makes a piece of each item, until the source returns null. */
   <T> void drain(Supplier<@Nullable T> source, Consumer<T> action) {
-    stack.push(
-        () -> {
-          T item = source.get();
-          if (item != null) {
-            drain(source, action);
-            action.accept(item);
-          }
-        });
+    stack.push(() -> {
+      T item = source.get();
+      if (item != null) {
+        drain(source, action);
+        action.accept(item);
+      }
+    });
   }
 
   <T> void forEach(Iterable<T> items, Consumer<T> action) {

@@ -17,9 +17,8 @@ public record ObjectCharges(OrderedMap<Key, Long> entries, UserCounts totals) {
   /** No charges. */
   public static final ObjectCharges EMPTY =
       new ObjectCharges(
-          OrderedMap.natural(
-              (key, bytes) ->
-                  new Digest(bytes).add(key.kind().text()).add(key.name()).add(key.user()).value()),
+          OrderedMap.natural((key, bytes) ->
+              new Digest(bytes).add(key.kind().text()).add(key.name()).add(key.user()).value()),
           UserCounts.ZERO);
 
   /** An object and a user. The users of one object are adjacent. */

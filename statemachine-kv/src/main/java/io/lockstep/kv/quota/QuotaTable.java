@@ -23,13 +23,12 @@ public final class QuotaTable {
   public static final QuotaTable EMPTY =
       new QuotaTable(
           OrderedMap.natural((_, quota) -> digest(quota)),
-          OrderedMap.natural(
-              (subject, charge) ->
-                  new Digest(charge.bytes())
-                      .add(charge.atMillis())
-                      .add(subject.kind().text())
-                      .add(subject.name())
-                      .value()),
+          OrderedMap.natural((subject, charge) ->
+              new Digest(charge.bytes())
+                  .add(charge.atMillis())
+                  .add(subject.kind().text())
+                  .add(subject.name())
+                  .value()),
           ObjectCharges.EMPTY);
 
   private final OrderedMap<QuotaSubject, Quota> quotas;

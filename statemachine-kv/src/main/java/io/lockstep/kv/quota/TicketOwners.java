@@ -14,13 +14,12 @@ public record TicketOwners(OrderedMap<TicketId, Owner> owners, UserCounts locks)
   /** No tickets. */
   public static final TicketOwners EMPTY =
       new TicketOwners(
-          OrderedMap.natural(
-              (ticket, owner) ->
-                  new Digest(ticket.index())
-                      .add(ticket.nonce())
-                      .add(owner.user())
-                      .add(owner.locks())
-                      .value()),
+          OrderedMap.natural((ticket, owner) ->
+              new Digest(ticket.index())
+                  .add(ticket.nonce())
+                  .add(owner.user())
+                  .add(owner.locks())
+                  .value()),
           UserCounts.ZERO);
 
   /** The user of a ticket, and the number of locks in the ticket. */

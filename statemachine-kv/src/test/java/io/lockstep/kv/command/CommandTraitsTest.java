@@ -33,15 +33,14 @@ class CommandTraitsTest {
   @Test
   void commandWithGuardsOrAConditionImplementsTheirInterface() {
     recordsOf(Command.class)
-        .forEach(
-            type -> {
-              assertEquals(
-                  has(type, LockGuard.class), Guarded.class.isAssignableFrom(type), type::getName);
-              assertEquals(
-                  has(type, KeyCondition.class),
-                  Conditional.class.isAssignableFrom(type),
-                  type::getName);
-            });
+        .forEach(type -> {
+          assertEquals(
+              has(type, LockGuard.class), Guarded.class.isAssignableFrom(type), type::getName);
+          assertEquals(
+              has(type, KeyCondition.class),
+              Conditional.class.isAssignableFrom(type),
+              type::getName);
+        });
   }
 
   /** Whether a record has a component of this type, or a list of it. */

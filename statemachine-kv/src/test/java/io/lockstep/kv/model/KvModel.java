@@ -230,10 +230,9 @@ public final class KvModel {
   private static boolean hasBounds(Transaction txn) {
     List<Operation> otherwise = txn.otherwise() == null ? List.of() : txn.otherwise();
     return Stream.concat(txn.then().stream(), otherwise.stream())
-        .anyMatch(
-            step ->
-                step instanceof Operation.Add add && !add.bounds().equals(Bounds.NONE)
-                    || step instanceof Operation.Nested(Transaction inner) && hasBounds(inner));
+        .anyMatch(step ->
+            step instanceof Operation.Add add && !add.bounds().equals(Bounds.NONE)
+                || step instanceof Operation.Nested(Transaction inner) && hasBounds(inner));
   }
 
   private Result raiseLevel(int to) {

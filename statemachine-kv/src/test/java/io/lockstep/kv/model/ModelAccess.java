@@ -137,12 +137,11 @@ public final class ModelAccess {
     if (roles.remove(name) == null) {
       return new AccessNameNotFound(name);
     }
-    users.replaceAll(
-        (id, user) -> {
-          List<String> others = new ArrayList<>(user.roles());
-          others.remove(name);
-          return new User(id, others, user.password(), user.tokens());
-        });
+    users.replaceAll((id, user) -> {
+      List<String> others = new ArrayList<>(user.roles());
+      others.remove(name);
+      return new User(id, others, user.password(), user.tokens());
+    });
     return new AccessChanged(false);
   }
 

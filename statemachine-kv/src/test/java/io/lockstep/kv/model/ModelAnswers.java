@@ -185,12 +185,10 @@ public final class ModelAnswers {
    * Marks a stored ticket as granted, so that a retry learns this even after the grant has ended.
    */
   void granted(TicketId ticket) {
-    all.replaceAll(
-        answer -> {
-          boolean isTicket =
-              answer.index() == ticket.index() && answer.result() instanceof LockQueued;
-          return isTicket ? grantedTicket(answer, (LockQueued) answer.result()) : answer;
-        });
+    all.replaceAll(answer -> {
+      boolean isTicket = answer.index() == ticket.index() && answer.result() instanceof LockQueued;
+      return isTicket ? grantedTicket(answer, (LockQueued) answer.result()) : answer;
+    });
   }
 
   private static Answer grantedTicket(Answer answer, LockQueued queued) {
@@ -205,22 +203,21 @@ public final class ModelAnswers {
     if (model.level < 2) {
       return;
     }
-    all.replaceAll(
-        answer -> {
-          boolean isWaiting =
-              answer.index() == ticket.index()
-                  && answer.result() instanceof LockQueued queued
-                  && !queued.wasGranted();
-          return isWaiting
-              ? new Answer(
-                  answer.key(),
-                  answer.index(),
-                  answer.revision(),
-                  answer.time(),
-                  outcome,
-                  length(outcome))
-              : answer;
-        });
+    all.replaceAll(answer -> {
+      boolean isWaiting =
+          answer.index() == ticket.index()
+              && answer.result() instanceof LockQueued queued
+              && !queued.wasGranted();
+      return isWaiting
+          ? new Answer(
+              answer.key(),
+              answer.index(),
+              answer.revision(),
+              answer.time(),
+              outcome,
+              length(outcome))
+          : answer;
+    });
   }
 
   private AppliedResult newResult(Result result) {
@@ -356,11 +353,10 @@ public final class ModelAnswers {
           new TxnDone(
               done.then(),
               done.results().stream()
-                  .map(
-                      one ->
-                          current(one) instanceof Result.Success now
-                              ? now
-                              : withExpiry((TtlKeyPut) one, 0))
+                  .map(one ->
+                      current(one) instanceof Result.Success now
+                          ? now
+                          : withExpiry((TtlKeyPut) one, 0))
                   .toList());
       case Proclaimed proclaimed -> {
         GrantReference claim = new GrantReference.ByToken(proclaimed.token());

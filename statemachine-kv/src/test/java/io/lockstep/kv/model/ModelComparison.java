@@ -70,11 +70,10 @@ public final class ModelComparison {
     compareLocks();
     compareAnswers();
     compareIds();
-    model.latchesAndPeriods.latches.forEach(
-        (name, latch) -> {
-          assertEquals(latch.parties, view.latch(name).parties(), "parties");
-          assertEquals(latch.arrived.size(), view.latch(name).arrived().size(), "arrived");
-        });
+    model.latchesAndPeriods.latches.forEach((name, latch) -> {
+      assertEquals(latch.parties, view.latch(name).parties(), "parties");
+      assertEquals(latch.arrived.size(), view.latch(name).arrived().size(), "arrived");
+    });
     assertNull(view.latch(Bytes.utf8("unused")));
     compareMembers();
     compareAccess();
@@ -272,19 +271,17 @@ public final class ModelComparison {
         lock.grants.size(),
         lock.grants.stream()
             .sorted(Comparator.comparing(ModelLocks.Grant::ticket))
-            .map(
-                grant ->
-                    new SemaphoreView.PermitHolder(
-                        model.locks.results.holderInfo(grant),
-                        grant.waiter().acquire.request().permits().count(),
-                        model.now - grant.since()))
+            .map(grant ->
+                new SemaphoreView.PermitHolder(
+                    model.locks.results.holderInfo(grant),
+                    grant.waiter().acquire.request().permits().count(),
+                    model.now - grant.since()))
             .toList(),
         lock.queue.size(),
         lock.queue.stream()
-            .map(
-                waiter ->
-                    new SemaphoreView.PermitWaiter(
-                        expectedWaiter(waiter), waiter.acquire.request().permits().count()))
+            .map(waiter ->
+                new SemaphoreView.PermitWaiter(
+                    expectedWaiter(waiter), waiter.acquire.request().permits().count()))
             .toList());
   }
 
@@ -302,20 +299,19 @@ public final class ModelComparison {
   }
 
   private void compareIds() {
-    model.ids.sequences.forEach(
-        (name, expected) -> {
-          Sequence actual = view.sequence(name);
-          assertEquals(
-              new Sequence(
-                  expected.free,
-                  expected.owner,
-                  expected.since,
-                  expected.freeStamp,
-                  expected.min,
-                  expected.max),
-              actual,
-              "sequence");
-        });
+    model.ids.sequences.forEach((name, expected) -> {
+      Sequence actual = view.sequence(name);
+      assertEquals(
+          new Sequence(
+              expected.free,
+              expected.owner,
+              expected.since,
+              expected.freeStamp,
+              expected.min,
+              expected.max),
+          actual,
+          "sequence");
+    });
     model.ids.fences.forEach((name, token) -> assertEquals(token, view.fence(name), "fence"));
     assertEquals(new Sequence(1, 0, 0, 1), view.sequence(Bytes.utf8("unused")));
     assertEquals(0, view.fence(Bytes.utf8("unused")));

@@ -55,10 +55,9 @@ final class ModelElections {
     }
     Waiter nextWaiter =
         lock.queue.stream()
-            .filter(
-                waiter ->
-                    waiter.acquire.request().owner().equals(transfer.to())
-                        && model.locks.isEligible(waiter))
+            .filter(waiter ->
+                waiter.acquire.request().owner().equals(transfer.to())
+                    && model.locks.isEligible(waiter))
             .findFirst()
             .orElse(null);
     if (nextWaiter == null) {

@@ -76,11 +76,10 @@ final class ModelGivenBack {
     return worker != home
         && !worker.name.equals(failedWorker)
         && turns.stream()
-            .noneMatch(
-                turn ->
-                    turn.equals(first)
-                        ? turn.index() == index
-                        : turn.lastResort() == worker.isLastResort(now) && turn.index() >= index);
+            .noneMatch(turn ->
+                turn.equals(first)
+                    ? turn.index() == index
+                    : turn.lastResort() == worker.isLastResort(now) && turn.index() >= index);
   }
 
   void nextRound() {

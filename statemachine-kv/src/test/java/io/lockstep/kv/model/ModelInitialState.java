@@ -89,18 +89,17 @@ public final class ModelInitialState {
     for (InitialStateItem item : all) {
       byName.computeIfAbsent(name(item), name -> new ArrayList<>()).add(item);
     }
-    byName.forEach(
-        (name, ofName) -> {
-          assertEquals(
-              ofName, readAll(view.initialState(topic, name, FIRST_MEMBERS)), "state of one name");
-          Bytes prefix = name.slice(0, name.length() - 1);
-          List<InitialStateItem> ofPrefix = new ArrayList<>(all);
-          ofPrefix.removeIf(item -> !name(item).startsWith(prefix));
-          assertEquals(
-              ofPrefix,
-              readAll(view.initialStateUnder(topic, prefix, FIRST_MEMBERS)),
-              "state of a prefix");
-        });
+    byName.forEach((name, ofName) -> {
+      assertEquals(
+          ofName, readAll(view.initialState(topic, name, FIRST_MEMBERS)), "state of one name");
+      Bytes prefix = name.slice(0, name.length() - 1);
+      List<InitialStateItem> ofPrefix = new ArrayList<>(all);
+      ofPrefix.removeIf(item -> !name(item).startsWith(prefix));
+      assertEquals(
+          ofPrefix,
+          readAll(view.initialStateUnder(topic, prefix, FIRST_MEMBERS)),
+          "state of a prefix");
+    });
   }
 
   private static List<InitialStateItem> readAll(InitialStateCursor cursor) {
@@ -171,21 +170,19 @@ public final class ModelInitialState {
     List<InitialStateItem> all = new ArrayList<>();
     switch (topic) {
       case LOCK, ELECTION, SEMAPHORE ->
-          locks.forEach(
-              (name, held) -> {
-                if (name.kind().name().equals(topic.name())) {
-                  addHolders(all, held);
-                }
-              });
+          locks.forEach((name, held) -> {
+            if (name.kind().name().equals(topic.name())) {
+              addHolders(all, held);
+            }
+          });
       case LEASE ->
-          model.leases.running.forEach(
-              (id, lease) -> {
-                LeaseView shown = view.lease(id, 1);
-                long held = shown.keyCount() + shown.locks().size() + shown.waitingFor().size();
-                if (held > 0 || model.latchesAndPeriods.isClaim(id) || model.shards.isWorker(id)) {
-                  all.add(new InitialStateItem.LiveLease(id));
-                }
-              });
+          model.leases.running.forEach((id, lease) -> {
+            LeaseView shown = view.lease(id, 1);
+            long held = shown.keyCount() + shown.locks().size() + shown.waitingFor().size();
+            if (held > 0 || model.latchesAndPeriods.isClaim(id) || model.shards.isWorker(id)) {
+              all.add(new InitialStateItem.LiveLease(id));
+            }
+          });
       case FENCE -> addNumbers(all, NumberKind.FENCE);
       case SEQUENCE -> addNumbers(all, NumberKind.SEQUENCE);
       case ONCE -> claims.values().forEach(e -> addClaim(all, e.name(), e.period(), e.token()));
@@ -219,17 +216,16 @@ public final class ModelInitialState {
     if (roles.isEmpty()) {
       FIRST_MEMBERS.forEach(id -> roles.put(id, MemberRole.VOTER));
     }
-    roles.forEach(
-        (id, role) ->
-            all.add(
-                new InitialStateItem.AsEvent(
-                    new Event.OfMember(
-                        model.revision(),
-                        0,
-                        MemberChange.ADDED,
-                        id,
-                        role,
-                        model.members.addresses.getOrDefault(id, "")))));
+    roles.forEach((id, role) ->
+        all.add(
+            new InitialStateItem.AsEvent(
+                new Event.OfMember(
+                    model.revision(),
+                    0,
+                    MemberChange.ADDED,
+                    id,
+                    role,
+                    model.members.addresses.getOrDefault(id, "")))));
   }
 
   private void addHolders(List<InitialStateItem> all, Held held) {

@@ -96,12 +96,11 @@ final class ModelLeaseAccess {
   /** The write permission for the worker id, the group or the claim of a lease, if it has one. */
   private List<Need> purpose(LeaseId lease) {
     List<Need> needs = new ArrayList<>();
-    model.workers.pools.forEach(
-        (name, pool) -> {
-          if (pool.workers.stream().anyMatch(worker -> lease.equals(worker.lease))) {
-            needs.add(new Need.OnName(ObjectKind.WORKER, Verb.WRITE, name));
-          }
-        });
+    model.workers.pools.forEach((name, pool) -> {
+      if (pool.workers.stream().anyMatch(worker -> lease.equals(worker.lease))) {
+        needs.add(new Need.OnName(ObjectKind.WORKER, Verb.WRITE, name));
+      }
+    });
     model
         .latchesAndPeriods
         .nameClaimedBy(lease)

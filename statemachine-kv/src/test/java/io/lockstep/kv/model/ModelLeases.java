@@ -283,10 +283,8 @@ public final class ModelLeases {
     ModelLocks.Lock lock = model.locks.byName.get(name);
     return lock == null || claim instanceof ByToken by && lock.ambiguous(by.token())
         ? null
-        : lock.find(
-            grant ->
-                ModelLocks.matches(claim, grant.token(), grant.lease())
-                    && isRunning(grant.lease()));
+        : lock.find(grant ->
+            ModelLocks.matches(claim, grant.token(), grant.lease()) && isRunning(grant.lease()));
   }
 
   private RenewalResult renewKey(Bytes key) {

@@ -51,10 +51,9 @@ public final class ModelLockResults {
   /** The locks that a ticket holds or waits for. */
   List<LockName> names(TicketId ticket) {
     return model.locks.byName.values().stream()
-        .filter(
-            lock ->
-                lock.find(one -> one.ticket().equals(ticket)) != null
-                    || ModelWaiters.find(lock, ticket) != null)
+        .filter(lock ->
+            lock.find(one -> one.ticket().equals(ticket)) != null
+                || ModelWaiters.find(lock, ticket) != null)
         .map(lock -> lock.name)
         .toList();
   }
@@ -125,12 +124,11 @@ public final class ModelLockResults {
   /** The time until the leases of all holders have expired and their lock delays have passed. */
   private long lastEndMillis(Lock lock) {
     return lock.grants.stream()
-        .mapToLong(
-            grant -> {
-              long expiresIn = model.leases.expiresIn(grant.lease());
-              long delay = grant.waiter().delay;
-              return Math.max(Math.max(0, expiresIn) + 1, delay > 0 ? expiresIn + delay + 2 : 0);
-            })
+        .mapToLong(grant -> {
+          long expiresIn = model.leases.expiresIn(grant.lease());
+          long delay = grant.waiter().delay;
+          return Math.max(Math.max(0, expiresIn) + 1, delay > 0 ? expiresIn + delay + 2 : 0);
+        })
         .max()
         .orElseThrow();
   }

@@ -47,34 +47,29 @@ public final class ModelMembers {
     next.voters().forEach(id -> roles.put(id, MemberRole.VOTER));
     next.outgoing().forEach(id -> roles.put(id, MemberRole.VOTER));
     next.learners()
-        .forEach(
-            learner ->
-                roles.put(
-                    learner.id(), learner.observer() ? MemberRole.OBSERVER : MemberRole.LEARNER));
+        .forEach(learner ->
+            roles.put(learner.id(), learner.observer() ? MemberRole.OBSERVER : MemberRole.LEARNER));
     next.contacts().stream()
         .filter(contact -> !contact.client().isEmpty())
         .forEach(contact -> addresses.putIfAbsent(contact.id(), contact.client()));
     addresses.keySet().retainAll(roles.keySet());
-    keys.forEach(
-        (id, nodeKeys) -> {
-          if (!roles.containsKey(id)) {
-            retire(nodeKeys);
-          }
-        });
-    roles.forEach(
-        (id, role) -> {
-          if (!before.containsKey(id)) {
-            addEvent(MemberChange.ADDED, id, role, addresses.get(id));
-          } else if (before.get(id) != role) {
-            addEvent(MemberChange.PROMOTED, id, role, addresses.get(id));
-          }
-        });
-    before.forEach(
-        (id, role) -> {
-          if (!roles.containsKey(id)) {
-            addEvent(MemberChange.REMOVED, id, role, knownAddresses.get(id));
-          }
-        });
+    keys.forEach((id, nodeKeys) -> {
+      if (!roles.containsKey(id)) {
+        retire(nodeKeys);
+      }
+    });
+    roles.forEach((id, role) -> {
+      if (!before.containsKey(id)) {
+        addEvent(MemberChange.ADDED, id, role, addresses.get(id));
+      } else if (before.get(id) != role) {
+        addEvent(MemberChange.PROMOTED, id, role, addresses.get(id));
+      }
+    });
+    before.forEach((id, role) -> {
+      if (!roles.containsKey(id)) {
+        addEvent(MemberChange.REMOVED, id, role, knownAddresses.get(id));
+      }
+    });
     model.history.close();
   }
 

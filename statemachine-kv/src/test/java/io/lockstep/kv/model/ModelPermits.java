@@ -89,11 +89,10 @@ public final class ModelPermits {
   /** The grant whose end frees enough permits, if each lease ends at its deadline. */
   static Grant endingForRequest(Lock lock, LockAcquire acquire, ToLongFunction<Grant> expiresIn) {
     List<Grant> ending = new ArrayList<>(lock.grants);
-    ending.sort(
-        (one, other) -> {
-          int byTime = Long.compare(expiresIn.applyAsLong(one), expiresIn.applyAsLong(other));
-          return byTime != 0 ? byTime : one.ticket().compareTo(other.ticket());
-        });
+    ending.sort((one, other) -> {
+      int byTime = Long.compare(expiresIn.applyAsLong(one), expiresIn.applyAsLong(other));
+      return byTime != 0 ? byTime : one.ticket().compareTo(other.ticket());
+    });
     long held = held(lock);
     for (Grant grant : ending) {
       held -= permits(grant.waiter().acquire).count();

@@ -118,12 +118,11 @@ final class ModelReverts {
       }
     }
     Result.Reverted rest = new Result.Reverted(0, 0, 0, skipped, next);
-    return allOrNone(
-        () ->
-            switch (restore(written, target)) {
-              case Result.Reverted done -> endStep(undo, done.plus(rest).withNext(rest.next()));
-              case Result refused -> refused;
-            });
+    return allOrNone(() ->
+        switch (restore(written, target)) {
+          case Result.Reverted done -> endStep(undo, done.plus(rest).withNext(rest.next()));
+          case Result refused -> refused;
+        });
   }
 
   private Result endStep(Command.Undo undo, Result.Reverted done) {

@@ -50,20 +50,18 @@ final class ModelRounds {
         granted.add(shard);
       }
     }
-    before.forEach(
-        (shard, grant) -> {
-          ModelGivenBack given = group.givenBack.get(shard);
-          if (grant.status() == Status.MOVING) {
-            returnsTo(given).or(() -> next(given)).ifPresent(one -> book(one, given));
-          }
-        });
-    before.forEach(
-        (shard, grant) -> {
-          if (grant.status() == Status.KEPT && mustMove(group.givenBack.get(shard), grant)) {
-            step.askToRelease(shard);
-            moved.add(shard);
-          }
-        });
+    before.forEach((shard, grant) -> {
+      ModelGivenBack given = group.givenBack.get(shard);
+      if (grant.status() == Status.MOVING) {
+        returnsTo(given).or(() -> next(given)).ifPresent(one -> book(one, given));
+      }
+    });
+    before.forEach((shard, grant) -> {
+      if (grant.status() == Status.KEPT && mustMove(group.givenBack.get(shard), grant)) {
+        step.askToRelease(shard);
+        moved.add(shard);
+      }
+    });
     report(ShardChange.ACQUIRED, granted);
     report(ShardChange.MOVING, moved);
   }
@@ -144,12 +142,11 @@ final class ModelRounds {
   private Optional<Worker> next(ModelGivenBack given) {
     Predicate<Worker> candidate = one -> hasRoom(one) && given.isUntried(one, now);
     return leastLoaded(candidate.and(one -> !given.hasRegularTurns() && !one.isLastResort(now)))
-        .or(
-            () ->
-                group.workers(candidate).stream()
-                    .min(
-                        Comparator.<Worker, Boolean>comparing(one -> one.isLastResort(now))
-                            .thenComparing(one -> one.lease)));
+        .or(() ->
+            group.workers(candidate).stream()
+                .min(
+                    Comparator.<Worker, Boolean>comparing(one -> one.isLastResort(now))
+                        .thenComparing(one -> one.lease)));
   }
 
   private Optional<Worker> leastLoaded(Predicate<Worker> filter) {

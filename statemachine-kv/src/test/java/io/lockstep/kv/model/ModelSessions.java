@@ -145,11 +145,10 @@ final class ModelSessions {
   void expireBefore(ModelLeases.@Nullable Lease lease) {
     open.values().stream()
         .filter(one -> one.deadline < model.now)
-        .filter(
-            one ->
-                lease == null
-                    || one.deadline < lease.deadline
-                    || one.deadline == lease.deadline && one.lease.compareTo(lease.id) < 0)
+        .filter(one ->
+            lease == null
+                || one.deadline < lease.deadline
+                || one.deadline == lease.deadline && one.lease.compareTo(lease.id) < 0)
         .sorted(Comparator.comparingLong(one -> one.deadline))
         .toList()
         .forEach(this::end);

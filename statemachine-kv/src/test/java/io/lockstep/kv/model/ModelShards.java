@@ -198,19 +198,17 @@ public final class ModelShards {
     added.forEach(shard -> group.givenBack.put(shard, new ModelGivenBack(worker)));
     reasons.keySet().retainAll(group.givenBack.keySet());
     Map<String, List<Integer>> news = new TreeMap<>();
-    reasons.forEach(
-        (shard, reason) -> {
-          ModelGivenBack given = group.givenBack.get(shard);
-          if (kept.contains(shard) && !given.ownerFails(model.now)) {
-            news.computeIfAbsent(reason, _ -> new ArrayList<>()).add(shard);
-          }
-          given.ownerReported |= kept.contains(shard);
-          given.report(worker, reason, model.now);
-        });
-    news.forEach(
-        (reason, shards) ->
-            model.history.shards(
-                ShardChange.GIVEN_BACK, group, worker.name, worker.lease, shards, reason));
+    reasons.forEach((shard, reason) -> {
+      ModelGivenBack given = group.givenBack.get(shard);
+      if (kept.contains(shard) && !given.ownerFails(model.now)) {
+        news.computeIfAbsent(reason, _ -> new ArrayList<>()).add(shard);
+      }
+      given.ownerReported |= kept.contains(shard);
+      given.report(worker, reason, model.now);
+    });
+    news.forEach((reason, shards) ->
+        model.history.shards(
+            ShardChange.GIVEN_BACK, group, worker.name, worker.lease, shards, reason));
     return new Result.ShardsGivenBack(0);
   }
 
@@ -369,13 +367,12 @@ public final class ModelShards {
   List<ModelGuards.Holder> holders(Bytes name) {
     List<ModelGuards.Holder> holders = new ArrayList<>();
     for (ModelGroup group : groups.values()) {
-      group.shards.forEach(
-          (number, shard) -> {
-            if (shard.status() != Status.RESERVED
-                && text(name).equals(text(group.name) + "/" + number)) {
-              holders.add(new ModelGuards.Holder(shard.token(), shard.worker().lease));
-            }
-          });
+      group.shards.forEach((number, shard) -> {
+        if (shard.status() != Status.RESERVED
+            && text(name).equals(text(group.name) + "/" + number)) {
+          holders.add(new ModelGuards.Holder(shard.token(), shard.worker().lease));
+        }
+      });
     }
     return holders;
   }

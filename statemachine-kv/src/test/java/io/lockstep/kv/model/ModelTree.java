@@ -567,12 +567,11 @@ final class ModelTree {
     assertEquals(
         new Tree.Totals(nodes.size(), ephemerals, model.sessions.open.size(), bytes),
         tree.totals());
-    model.sessions.open.forEach(
-        (id, session) -> {
-          assertEquals(session.deadline - model.now, view.sessionMillisLeft(id));
-          assertEquals(
-              nodes.keySet().stream().filter(path -> node(path).owner == id).toList(),
-              tree.session(id).ephemerals("", null, Integer.MAX_VALUE));
-        });
+    model.sessions.open.forEach((id, session) -> {
+      assertEquals(session.deadline - model.now, view.sessionMillisLeft(id));
+      assertEquals(
+          nodes.keySet().stream().filter(path -> node(path).owner == id).toList(),
+          tree.session(id).ephemerals("", null, Integer.MAX_VALUE));
+    });
   }
 }

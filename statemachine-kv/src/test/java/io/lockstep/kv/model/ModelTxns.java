@@ -178,11 +178,10 @@ final class ModelTxns {
     if (keysRead > 10_000) {
       return new TxnTooLarge(TxnBound.KEYS_READ, 10_000);
     }
-    matching.sort(
-        (one, other) ->
-            query.order() == KeyQuery.Order.DESCENDING
-                ? order(query.target(), other, one)
-                : order(query.target(), one, other));
+    matching.sort((one, other) ->
+        query.order() == KeyQuery.Order.DESCENDING
+            ? order(query.target(), other, one)
+            : order(query.target(), one, other));
     List<KeyRecord> found = new ArrayList<>();
     for (KeyRecord record : matching) {
       if (query.limit() > 0 && found.size() == query.limit()) {
@@ -214,11 +213,10 @@ final class ModelTxns {
     return txn.conditions().stream()
             .anyMatch(one -> one instanceof Compare.Keys(_, Operand.Counter _, _))
         || steps.stream()
-            .anyMatch(
-                step ->
-                    step instanceof Operation.Add add && add.ttl() != null
-                        || step instanceof Operation.Nested(Transaction inner)
-                            && needsTenthLevel(inner));
+            .anyMatch(step ->
+                step instanceof Operation.Add add && add.ttl() != null
+                    || step instanceof Operation.Nested(Transaction inner)
+                        && needsTenthLevel(inner));
   }
 
   private static int order(KeyQuery.Target target, KeyRecord one, KeyRecord other) {

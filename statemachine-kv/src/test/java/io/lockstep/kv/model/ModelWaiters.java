@@ -192,9 +192,8 @@ public final class ModelWaiters {
     List<Waiter> ending =
         allWaiters().stream()
             .distinct()
-            .filter(
-                waiter ->
-                    waiter.requests.stream().anyMatch(request -> server.equals(request.server())))
+            .filter(waiter ->
+                waiter.requests.stream().anyMatch(request -> server.equals(request.server())))
             .filter(waiter -> removeRequests(waiter, request -> server.equals(request.server())))
             .sorted(Comparator.comparing(waiter -> waiter.ticket))
             .toList();
@@ -213,10 +212,9 @@ public final class ModelWaiters {
     long silence = model.limits.serverSilenceMillis();
     return waiter.requests.stream()
         .filter(request -> model.now <= request.endMillis)
-        .anyMatch(
-            request ->
-                request.server() == null
-                    || model.now <= lastAliveMillis.get(request.server()) + silence);
+        .anyMatch(request ->
+            request.server() == null
+                || model.now <= lastAliveMillis.get(request.server()) + silence);
   }
 
   void markAlive(Server server) {

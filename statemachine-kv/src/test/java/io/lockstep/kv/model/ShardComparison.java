@@ -61,13 +61,12 @@ final class ShardComparison {
 
   private static void compareGivenBack(ModelGroup expected, ShardGroup actual, long now) {
     assertEquals(List.copyOf(expected.givenBack.keySet()), actual.givenBack().shards().list());
-    expected.givenBack.forEach(
-        (shard, given) -> {
-          GivenBack stored = actual.givenBack().require(shard);
-          assertEquals(given.home.name, stored.home(), "home");
-          assertEquals(given.reason, stored.report().reason());
-          assertEquals(given.pauseEnd, stored.pauseEndMillis(), "end of the pause");
-        });
+    expected.givenBack.forEach((shard, given) -> {
+      GivenBack stored = actual.givenBack().require(shard);
+      assertEquals(given.home.name, stored.home(), "home");
+      assertEquals(given.reason, stored.report().reason());
+      assertEquals(given.pauseEnd, stored.pauseEndMillis(), "end of the pause");
+    });
     assertEquals(
         expected.givenBack.values().stream().filter(given -> given.isFailing(now)).count(),
         actual.failingCount(now),

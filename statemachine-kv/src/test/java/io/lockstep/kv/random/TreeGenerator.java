@@ -248,11 +248,10 @@ public final class TreeGenerator {
     if (random.nextInt(4) > 0) {
       return List.of(new AclEntry(AclEntry.ALL, Identity.ANYONE));
     }
-    return Stream.generate(
-            () ->
-                new AclEntry(
-                    random.nextBoolean() ? AclEntry.ALL : random.nextInt(32),
-                    any(random.nextBoolean() ? CLIENTS : OTHERS)))
+    return Stream.generate(() ->
+            new AclEntry(
+                random.nextBoolean() ? AclEntry.ALL : random.nextInt(32),
+                any(random.nextBoolean() ? CLIENTS : OTHERS)))
         .limit(random.nextInt(4))
         .toList();
   }

@@ -128,14 +128,13 @@ class BackupYearTest extends BackupSimulation {
 
   private void assertBounded(SimulatedMachine machine) {
     Map.of(".backup", keep + 1, ".json", keep + 2, ".partial", 1)
-        .forEach(
-            (suffix, most) -> {
-              List<File> own =
-                  machine.files(suffix).stream()
-                      .filter(file -> file.getName().contains(cluster.id()))
-                      .toList();
-              assertTrue(own.size() <= most, own::toString);
-            });
+        .forEach((suffix, most) -> {
+          List<File> own =
+              machine.files(suffix).stream()
+                  .filter(file -> file.getName().contains(cluster.id()))
+                  .toList();
+          assertTrue(own.size() <= most, own::toString);
+        });
   }
 
   private void assertRestore(SimulatedMachine machine) throws Exception {

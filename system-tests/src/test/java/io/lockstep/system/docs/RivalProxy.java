@@ -97,12 +97,11 @@ final class RivalProxy implements AutoCloseable {
             .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(body));
     exchange
         .getRequestHeaders()
-        .forEach(
-            (name, values) -> {
-              if (!OF_ONE_CONNECTION.matcher(name).matches()) {
-                values.forEach(value -> request.header(name, value));
-              }
-            });
+        .forEach((name, values) -> {
+          if (!OF_ONE_CONNECTION.matcher(name).matches()) {
+            values.forEach(value -> request.header(name, value));
+          }
+        });
     try (exchange) {
       relay(client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream()), exchange);
     } catch (InterruptedException closed) {

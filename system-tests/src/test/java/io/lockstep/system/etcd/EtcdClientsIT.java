@@ -99,9 +99,8 @@ class EtcdClientsIT {
       String count = Integer.toString(waiters + 1);
       Awaitility.await("all wait")
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  post("kv/range", line + ",'count_only':true}").textOr("count", "").equals(count));
+          .until(() ->
+              post("kv/range", line + ",'count_only':true}").textOr("count", "").equals(count));
       Duration before = cpuTime();
       for (int i = 0; i < RELEASES; i++) {
         String first = line + ",'sort_target':'CREATE','sort_order':'ASCEND','limit':1}";

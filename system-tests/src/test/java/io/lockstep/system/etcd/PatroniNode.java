@@ -197,11 +197,10 @@ final class PatroniNode {
       // The pid file outlives its process, and another process may have that pid by now.
       ProcessHandle.of(pid)
           .filter(one -> one.info().command().orElse("").endsWith("/postgres"))
-          .ifPresent(
-              server -> {
-                all.add(server);
-                server.descendants().forEach(all::add);
-              });
+          .ifPresent(server -> {
+            all.add(server);
+            server.descendants().forEach(all::add);
+          });
     }
     if (patroni != null) {
       patroni.toHandle().descendants().forEach(all::add);

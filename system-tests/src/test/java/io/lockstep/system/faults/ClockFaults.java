@@ -40,16 +40,15 @@ public final class ClockFaults {
     if (library == null) {
       return false;
     }
-    cluster.prepareEach(
-        node -> {
-          set(node, "+0");
-          node.environment("LD_PRELOAD", library.toString())
-              .environment("FAKETIME_TIMESTAMP_FILE", file(node).toString())
-              .environment("FAKETIME_CACHE_DURATION", "1")
-              .environment("FAKETIME_DONT_FAKE_MONOTONIC", "1")
-              // Otherwise libfaketime treats a monotonic deadline as a wall-clock deadline.
-              .environment("FAKETIME_FORCE_MONOTONIC_FIX", "0");
-        });
+    cluster.prepareEach(node -> {
+      set(node, "+0");
+      node.environment("LD_PRELOAD", library.toString())
+          .environment("FAKETIME_TIMESTAMP_FILE", file(node).toString())
+          .environment("FAKETIME_CACHE_DURATION", "1")
+          .environment("FAKETIME_DONT_FAKE_MONOTONIC", "1")
+          // Otherwise libfaketime treats a monotonic deadline as a wall-clock deadline.
+          .environment("FAKETIME_FORCE_MONOTONIC_FIX", "0");
+    });
     return true;
   }
 

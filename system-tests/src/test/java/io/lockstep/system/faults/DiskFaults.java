@@ -109,16 +109,15 @@ public final class DiskFaults {
     Awaitility.await(victim.id + " has no room")
         .atMost(BOUND)
         .pollInterval(Duration.ofMillis(5))
-        .untilAsserted(
-            () -> {
-              TestNodeProcess node = cluster.some(1, cluster.nodes).getFirst();
-              Http.send(
-                  "PUT",
-                  node.uri("/v1/kv/ballast/" + number[0]++ % 20),
-                  LARGE,
-                  ClientContext.SOCKET_TIMEOUT);
-              assertTrue(room(victim) > 0);
-            });
+        .untilAsserted(() -> {
+          TestNodeProcess node = cluster.some(1, cluster.nodes).getFirst();
+          Http.send(
+              "PUT",
+              node.uri("/v1/kv/ballast/" + number[0]++ % 20),
+              LARGE,
+              ClientContext.SOCKET_TIMEOUT);
+          assertTrue(room(victim) > 0);
+        });
     return disk::free;
   }
 

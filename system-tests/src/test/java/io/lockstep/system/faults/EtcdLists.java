@@ -61,14 +61,13 @@ record EtcdLists(HttpLists.Sender sender, Random random) implements ListStore {
     Json compares = Json.array();
     planned
         .reads()
-        .forEach(
-            (key, list) ->
-                compares.add(
-                    list.isEmpty()
-                        ? of(folder + key).put("target", "CREATE").put("create_revision", 0)
-                        : of(folder + key)
-                            .put("target", "VALUE")
-                            .put("value", encode(ListStore.textOf(list)))));
+        .forEach((key, list) ->
+            compares.add(
+                list.isEmpty()
+                    ? of(folder + key).put("target", "CREATE").put("create_revision", 0)
+                    : of(folder + key)
+                        .put("target", "VALUE")
+                        .put("value", encode(ListStore.textOf(list)))));
     Json puts = Json.array();
     for (String key : planned.appends()) {
       puts.add(

@@ -77,22 +77,18 @@ public final class FaultClients implements AutoCloseable {
     long[] revision = new long[1];
     Awaitility.await("a write goes through")
         .atMost(BOUND)
-        .until(
-            () -> {
-              for (TestNodeProcess node : nodes.get()) {
-                Http.Answer answer =
-                    Http.send(
-                        "PUT",
-                        node.uri("/v1/kv/" + prefix + name),
-                        "x",
-                        ClientContext.SOCKET_TIMEOUT);
-                if (answer.status() == 200 || answer.status() == 201) {
-                  revision[0] = answer.number("mod_revision");
-                  return true;
-                }
-              }
-              return false;
-            });
+        .until(() -> {
+          for (TestNodeProcess node : nodes.get()) {
+            Http.Answer answer =
+                Http.send(
+                    "PUT", node.uri("/v1/kv/" + prefix + name), "x", ClientContext.SOCKET_TIMEOUT);
+            if (answer.status() == 200 || answer.status() == 201) {
+              revision[0] = answer.number("mod_revision");
+              return true;
+            }
+          }
+          return false;
+        });
     return revision[0];
   }
 

@@ -68,13 +68,12 @@ public enum FaultKind {
     return Arrays.stream(values())
         .filter(kind -> kind.label().equals(label))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no fault '"
-                        + label
-                        + "'; there are "
-                        + Arrays.stream(values()).map(FaultKind::label).toList()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no fault '"
+                    + label
+                    + "'; there are "
+                    + Arrays.stream(values()).map(FaultKind::label).toList()));
   }
 
   /**

@@ -204,19 +204,17 @@ public final class History {
       }
     }
     Map<String, Long> counts = new TreeMap<>();
-    changes.forEach(
-        (revision, texts) ->
-            texts.forEach(
-                text -> {
-                  Change.Increment increment = Change.increment(text);
-                  if (increment != null) {
-                    exactlyOnce.effect(increment.by(), revision);
-                    counts.merge(increment.key(), 1L, Long::sum);
-                    if (counts.get(increment.key()) != increment.count()) {
-                      throw new Violation("each increment counts once", text + " at " + revision);
-                    }
-                  }
-                }));
+    changes.forEach((revision, texts) ->
+        texts.forEach(text -> {
+          Change.Increment increment = Change.increment(text);
+          if (increment != null) {
+            exactlyOnce.effect(increment.by(), revision);
+            counts.merge(increment.key(), 1L, Long::sum);
+            if (counts.get(increment.key()) != increment.count()) {
+              throw new Violation("each increment counts once", text + " at " + revision);
+            }
+          }
+        }));
     exactlyOnce.check();
     long effects = counts.values().stream().mapToLong(Long::longValue).sum();
     if (effects != applied.size()) {

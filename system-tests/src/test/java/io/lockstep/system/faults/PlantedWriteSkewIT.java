@@ -25,7 +25,8 @@ class PlantedWriteSkewIT {
           .filter(condition -> transaction.then().stream()
               .anyMatch(step -> step instanceof Operation.Put put
                   && condition.toString().contains(put.key().toString())))
-          .toList())""";
+          .toList())\
+      """;
 
   @Test
   void onlyTheCheckOfTransactionsFindsIt(@TempDir Path folder) throws Exception {

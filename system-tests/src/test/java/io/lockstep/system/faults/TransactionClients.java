@@ -58,11 +58,10 @@ final class TransactionClients implements AutoCloseable {
           new ClientContext(new History(), nodes, stop, Pace.FAST, seed * 1_000 + 200 + i);
       String protocol = PROTOCOLS.get(i % PROTOCOLS.size());
       running.add(
-          threads.submit(
-              () -> {
-                run(protocol, context);
-                return protocol;
-              }));
+          threads.submit(() -> {
+            run(protocol, context);
+            return protocol;
+          }));
     }
   }
 

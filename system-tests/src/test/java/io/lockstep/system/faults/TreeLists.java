@@ -72,17 +72,15 @@ final class TreeLists implements ListStore, AutoCloseable {
     List<Request> steps = new ArrayList<>();
     planned
         .reads()
-        .forEach(
-            (key, list) ->
-                steps.add(
-                    planned.appends().contains(key)
-                        ? Request.setData(
-                            path(folder, key),
-                            ListStore.textOf(planned.after(key)).getBytes(UTF_8),
-                            list.size())
-                        : Request.of(
-                            OpCode.check,
-                            new CheckVersionRequest(path(folder, key), list.size()))));
+        .forEach((key, list) ->
+            steps.add(
+                planned.appends().contains(key)
+                    ? Request.setData(
+                        path(folder, key),
+                        ListStore.textOf(planned.after(key)).getBytes(UTF_8),
+                        list.size())
+                    : Request.of(
+                        OpCode.check, new CheckVersionRequest(path(folder, key), list.size()))));
     Frame reply = call(OpCode.multi, steps);
     return switch (reply == null ? Code.CONNECTIONLOSS : reply.outcome()) {
       case OK -> Outcome.COMMITTED;

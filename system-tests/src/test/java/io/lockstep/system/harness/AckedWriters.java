@@ -93,26 +93,25 @@ public final class AckedWriters implements AutoCloseable {
   /** The keys that have lost an acknowledged write, as {@code node} reads them. */
   public List<String> violations(TestNodeProcess node) {
     List<String> found = new ArrayList<>(complaints.values());
-    ranges.forEach(
-        (key, range) -> {
-          Http.Answer answer = Http.get(node.uri("/v1/kv/" + key + "?raw"), Duration.ofSeconds(10));
-          long value = answer.status() == 200 ? Long.parseLong(answer.body()) : 0;
-          boolean absent = answer.status() == 404;
-          if (answer.status() != 200 && !absent || value < range[0] || value > range[1]) {
-            found.add(
-                key
-                    + " on "
-                    + node.id
-                    + ": "
-                    + answer.status()
-                    + " "
-                    + value
-                    + ", acknowledged up to "
-                    + range[0]
-                    + ", tried up to "
-                    + range[1]);
-          }
-        });
+    ranges.forEach((key, range) -> {
+      Http.Answer answer = Http.get(node.uri("/v1/kv/" + key + "?raw"), Duration.ofSeconds(10));
+      long value = answer.status() == 200 ? Long.parseLong(answer.body()) : 0;
+      boolean absent = answer.status() == 404;
+      if (answer.status() != 200 && !absent || value < range[0] || value > range[1]) {
+        found.add(
+            key
+                + " on "
+                + node.id
+                + ": "
+                + answer.status()
+                + " "
+                + value
+                + ", acknowledged up to "
+                + range[0]
+                + ", tried up to "
+                + range[1]);
+      }
+    });
     return found;
   }
 

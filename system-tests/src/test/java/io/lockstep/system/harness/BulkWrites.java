@@ -30,14 +30,13 @@ public final class BulkWrites {
     for (int i = 0; i < WRITERS; i++) {
       writers.add(
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    for (int n = next.getAndIncrement(); n < count; n = next.getAndIncrement()) {
-                      if (one(nodes, n, n % keys, filler)) {
-                        written.incrementAndGet();
-                      }
-                    }
-                  }));
+              .start(() -> {
+                for (int n = next.getAndIncrement(); n < count; n = next.getAndIncrement()) {
+                  if (one(nodes, n, n % keys, filler)) {
+                    written.incrementAndGet();
+                  }
+                }
+              }));
     }
     for (Thread writer : writers) {
       assertTrue(writer.join(PATIENCE), "all is written in time");

@@ -30,12 +30,11 @@ public final class ClusterMembers {
     List<String> expected = voters.stream().sorted().toList();
     Awaitility.await(node.id + " goes by " + expected)
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              Http.Answer page = Http.get(node.uri("/v1/cluster"), ANSWER);
-              return ids(page, "voter").equals(expected)
-                  && page.body().contains("\"change_in_flight\":false");
-            });
+        .until(() -> {
+          Http.Answer page = Http.get(node.uri("/v1/cluster"), ANSWER);
+          return ids(page, "voter").equals(expected)
+              && page.body().contains("\"change_in_flight\":false");
+        });
   }
 
   /** Removes {@code id}, and retries while the leader changes. */
@@ -43,16 +42,15 @@ public final class ClusterMembers {
     Awaitility.await(id + " is removed")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(200))
-        .until(
-            () -> {
-              TestNodeProcess any =
-                  nodes.stream()
-                      .filter(node -> node.alive() && !node.id.equals(id))
-                      .findFirst()
-                      .orElseThrow();
-              Http.Answer answer =
-                  Http.send("DELETE", any.uri("/v1/cluster/members/" + id), "", ANSWER);
-              return answer.status() == 200 || answer.status() == 404;
-            });
+        .until(() -> {
+          TestNodeProcess any =
+              nodes.stream()
+                  .filter(node -> node.alive() && !node.id.equals(id))
+                  .findFirst()
+                  .orElseThrow();
+          Http.Answer answer =
+              Http.send("DELETE", any.uri("/v1/cluster/members/" + id), "", ANSWER);
+          return answer.status() == 200 || answer.status() == 404;
+        });
   }
 }

@@ -51,17 +51,16 @@ public final class Elections implements AutoCloseable {
         .atMost(PATIENCE)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(100))
-        .untilAsserted(
-            () -> {
-              TreeSet<Long> terms = new TreeSet<>();
-              for (TestNodeProcess node : nodes) {
-                Scrape page = Figures.atSocket(node);
-                assertEquals(1, page.value("lockstep_raft_has_leader"), node.id + " has a leader");
-                terms.add((long) page.value("lockstep_raft_term"));
-              }
-              assertEquals(1, terms.size(), () -> "terms " + terms);
-              common.set(terms.first());
-            });
+        .untilAsserted(() -> {
+          TreeSet<Long> terms = new TreeSet<>();
+          for (TestNodeProcess node : nodes) {
+            Scrape page = Figures.atSocket(node);
+            assertEquals(1, page.value("lockstep_raft_has_leader"), node.id + " has a leader");
+            terms.add((long) page.value("lockstep_raft_term"));
+          }
+          assertEquals(1, terms.size(), () -> "terms " + terms);
+          common.set(terms.first());
+        });
     return common.get();
   }
 

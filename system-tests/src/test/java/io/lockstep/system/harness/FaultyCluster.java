@@ -112,12 +112,11 @@ public final class FaultyCluster implements AutoCloseable {
   /** Call before the start. Gives every node its own file system. */
   public void useDiskImages() throws Exception {
     if (disks.isEmpty()) {
-      prepareEach(
-          node -> {
-            DiskImage disk = DiskImage.behind(node.data, DISK_MEBIBYTES);
-            closing.addFirst(disk);
-            disks.put(node.id, disk);
-          });
+      prepareEach(node -> {
+        DiskImage disk = DiskImage.behind(node.data, DISK_MEBIBYTES);
+        closing.addFirst(disk);
+        disks.put(node.id, disk);
+      });
     }
   }
 

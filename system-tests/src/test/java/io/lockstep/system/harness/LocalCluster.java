@@ -114,20 +114,19 @@ public final class LocalCluster implements AutoCloseable {
     Awaitility.await("a leader")
         .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(50))
-        .until(
-            () -> {
-              found.clear();
-              for (TestNodeProcess node : nodes) {
-                if (node.alive()) {
-                  String name =
-                      Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1)).textOr("leader", "");
-                  nodes.stream()
-                      .filter(other -> other.id.equals(name) && other.alive())
-                      .forEach(found::add);
-                }
-              }
-              return !found.isEmpty();
-            });
+        .until(() -> {
+          found.clear();
+          for (TestNodeProcess node : nodes) {
+            if (node.alive()) {
+              String name =
+                  Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1)).textOr("leader", "");
+              nodes.stream()
+                  .filter(other -> other.id.equals(name) && other.alive())
+                  .forEach(found::add);
+            }
+          }
+          return !found.isEmpty();
+        });
     return found.getFirst();
   }
 
@@ -167,17 +166,15 @@ public final class LocalCluster implements AutoCloseable {
     Awaitility.await("equal state hashes")
         .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(100))
-        .until(
-            () -> {
-              hashes.clear();
-              for (TestNodeProcess node : nodes) {
-                Http.Answer answer =
-                    Http.get(node.uri("/v1/cluster?verbose"), Duration.ofSeconds(5));
-                hashes.add(
-                    answer.numberOr("applied_index", -1) + ":" + answer.textOr("state_hash", ""));
-              }
-              return hashes.stream().distinct().count() == 1 && !hashes.getFirst().endsWith(":");
-            });
+        .until(() -> {
+          hashes.clear();
+          for (TestNodeProcess node : nodes) {
+            Http.Answer answer = Http.get(node.uri("/v1/cluster?verbose"), Duration.ofSeconds(5));
+            hashes.add(
+                answer.numberOr("applied_index", -1) + ":" + answer.textOr("state_hash", ""));
+          }
+          return hashes.stream().distinct().count() == 1 && !hashes.getFirst().endsWith(":");
+        });
     return hashes.getFirst();
   }
 

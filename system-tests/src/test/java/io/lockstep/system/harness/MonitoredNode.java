@@ -89,15 +89,13 @@ public final class MonitoredNode implements AutoCloseable {
     Page page =
         client
             .request(HttpMethod.GET, port, "127.0.0.1", "/metrics")
-            .compose(
-                request ->
-                    request
-                        .send()
-                        .compose(
-                            response ->
-                                response
-                                    .body()
-                                    .map(body -> new Page(response.statusCode(), body.toString()))))
+            .compose(request ->
+                request
+                    .send()
+                    .compose(response ->
+                        response
+                            .body()
+                            .map(body -> new Page(response.statusCode(), body.toString()))))
             .await(60, TimeUnit.SECONDS);
     return Scrape.of("n1", page.status(), page.body());
   }

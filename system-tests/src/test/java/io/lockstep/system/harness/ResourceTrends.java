@@ -33,23 +33,22 @@ public final class ResourceTrends {
 
   public Report report() {
     Report report = new Report("resources, lowest in each third of the run");
-    samples.forEach(
-        (series, values) -> {
-          long second = lowest(values, 1);
-          long last = lowest(values, 2);
-          boolean level = last - second <= series.resource().tolerance;
-          report.check(
-              level,
-              "%-11s %s %5d %5d %5d, highest %5d: %s"
-                  .formatted(
-                      series.resource().title,
-                      series.node(),
-                      lowest(values, 0),
-                      second,
-                      last,
-                      Collections.max(values),
-                      level ? "level" : "grows"));
-        });
+    samples.forEach((series, values) -> {
+      long second = lowest(values, 1);
+      long last = lowest(values, 2);
+      boolean level = last - second <= series.resource().tolerance;
+      report.check(
+          level,
+          "%-11s %s %5d %5d %5d, highest %5d: %s"
+              .formatted(
+                  series.resource().title,
+                  series.node(),
+                  lowest(values, 0),
+                  second,
+                  last,
+                  Collections.max(values),
+                  level ? "level" : "grows"));
+    });
     return report;
   }
 

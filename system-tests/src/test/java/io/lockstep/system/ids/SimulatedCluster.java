@@ -58,19 +58,17 @@ final class SimulatedCluster {
 
   /** The clock of the machine that restores shows {@code restoreMillis}. */
   void restore(State backup, long restoreMillis, long wallMillis) {
-    change(
-        () -> {
-          leader = elect(NewEpoch.begin(backup, restoreMillis, 0), wallMillis);
-          epoch = epoch + 1;
-        });
+    change(() -> {
+      leader = elect(NewEpoch.begin(backup, restoreMillis, 0), wallMillis);
+      epoch = epoch + 1;
+    });
   }
 
   private void change(Runnable action) {
-    locked(
-        () -> {
-          action.run();
-          return true;
-        });
+    locked(() -> {
+      action.run();
+      return true;
+    });
   }
 
   private <T> T locked(Supplier<T> action) {

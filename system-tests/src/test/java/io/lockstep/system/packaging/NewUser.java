@@ -69,12 +69,11 @@ final class NewUser {
     TestNodeProcess node =
         new TestNodeProcess("n1", port, port + 100, Files.createTempDirectory(home, "node"))
             .alone()
-            .release(
-                arguments -> {
-                  ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(start));
-                  builder.command().addAll(arguments);
-                  return builder.redirectErrorStream(true);
-                });
+            .release(arguments -> {
+              ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(start));
+              builder.command().addAll(arguments);
+              return builder.redirectErrorStream(true);
+            });
     set("LOCKSTEP_ENDPOINTS", node.uri(""));
     return node.start();
   }

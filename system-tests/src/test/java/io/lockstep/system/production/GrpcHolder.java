@@ -35,11 +35,10 @@ final class GrpcHolder implements Holder {
         .getLeaseClient()
         .keepAlive(
             lease,
-            Observers.observer(
-                _ -> {
-                  judgeSilence();
-                  renewedAt = System.nanoTime();
-                }));
+            Observers.observer(_ -> {
+              judgeSilence();
+              renewedAt = System.nanoTime();
+            }));
   }
 
   private void judgeSilence() {

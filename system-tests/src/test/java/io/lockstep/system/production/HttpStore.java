@@ -58,10 +58,8 @@ final class HttpStore implements Store {
   private Http.Answer request(String method, String path, byte[] body) {
     CompletableFuture<Http.Answer> answer = new CompletableFuture<>();
     // On another thread, the body could arrive before its handler is set.
-    vertx.runOnContext(
-        _ ->
-            exchange(method, path, body)
-                .onComplete(answer::complete, answer::completeExceptionally));
+    vertx.runOnContext(_ ->
+        exchange(method, path, body).onComplete(answer::complete, answer::completeExceptionally));
     return answer
         .orTimeout(deadline.plusSeconds(15).toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(

@@ -21,11 +21,10 @@ final class Parallel {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (T item : items) {
         results.add(
-            threads.submit(
-                () -> {
-                  step.run(item);
-                  return null;
-                }));
+            threads.submit(() -> {
+              step.run(item);
+              return null;
+            }));
       }
     }
     for (Future<?> result : results) {

@@ -39,9 +39,8 @@ public final class ProductionMain {
     // A signal must not leave nodes running.
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () ->
-                    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+            new Thread(() ->
+                ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
     Path folder = Files.createTempDirectory("lockstep-production");
     boolean held = false;
     try (TestBed bed = new TestBed(options.settings(), folder)) {

@@ -117,9 +117,8 @@ class FourthLevelTest {
 
   private static Command puts(Stream<String> keys) {
     List<Operation> puts =
-        keys.<Operation>map(
-                key ->
-                    new Operation.Put(Bytes.utf8(key), Bytes.EMPTY, "", new LeaseBinding.Detach()))
+        keys.<Operation>map(key ->
+                new Operation.Put(Bytes.utf8(key), Bytes.EMPTY, "", new LeaseBinding.Detach()))
             .toList();
     return new Command.Txn(new Transaction(List.of(), puts, List.of()), List.of());
   }

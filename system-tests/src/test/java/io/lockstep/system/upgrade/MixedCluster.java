@@ -158,13 +158,12 @@ final class MixedCluster implements AutoCloseable {
   void lead(TestNodeProcess leader) {
     Awaitility.await(leader.id + " leads\n" + local.logs())
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              String to = "{\"to\":\"" + leader.id + "\"}";
-              Http.send("POST", leader.uri("/v1/cluster:transfer-leadership"), to, ANSWER);
-              return local.nodes.stream()
-                  .allMatch(node -> page(node).textOr("leader", "").equals(leader.id));
-            });
+        .until(() -> {
+          String to = "{\"to\":\"" + leader.id + "\"}";
+          Http.send("POST", leader.uri("/v1/cluster:transfer-leadership"), to, ANSWER);
+          return local.nodes.stream()
+              .allMatch(node -> page(node).textOr("leader", "").equals(leader.id));
+        });
   }
 
   /** Waits until all members have reported that they support the newest level. */

@@ -73,11 +73,10 @@ record RecordedData(Release release, Credentials credentials, String responses) 
           .atMost(PATIENCE)
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(250))
-          .until(
-              () -> {
-                differences.set(RecordedReads.differences(administrator, recorded));
-                return differences.get().isEmpty();
-              });
+          .until(() -> {
+            differences.set(RecordedReads.differences(administrator, recorded));
+            return differences.get().isEmpty();
+          });
     } catch (ConditionTimeoutException late) {
       assertEquals("", String.join("\n", differences.get()), late.getMessage());
     }

@@ -217,12 +217,11 @@ public final class ReleasedDataMain {
       this.process =
           SixthLevelState.serveOn(TeamTree.serveOn(node))
               .alone()
-              .release(
-                  arguments ->
-                      new ProcessBuilder(
-                              Stream.concat(Stream.of(launcher.toString()), arguments.stream())
-                                  .toList())
-                          .inheritIO())
+              .release(arguments ->
+                  new ProcessBuilder(
+                          Stream.concat(Stream.of(launcher.toString()), arguments.stream())
+                              .toList())
+                      .inheritIO())
               .argument("--client-url", CLIENT_URL)
               .argument("--zone", ZONE)
               .argument("--journal", journal)

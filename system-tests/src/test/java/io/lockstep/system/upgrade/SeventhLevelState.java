@@ -92,14 +92,13 @@ final class SeventhLevelState extends LevelState {
     Awaitility.await("a marked wait")
         .atMost(PATIENCE)
         .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              Http.Answer wait = acquire(202, "deadlocked", KEEP, "Lockstep-Holding", holding);
-              awaitDeadlock();
-              String ticket = lock("deadlocked") + "?ticket=" + wait.text("ticket");
-              administrator.expect(200, "DELETE", ticket, "");
-              return details(changes("deadlocked")).contains("deadlock");
-            });
+        .until(() -> {
+          Http.Answer wait = acquire(202, "deadlocked", KEEP, "Lockstep-Holding", holding);
+          awaitDeadlock();
+          String ticket = lock("deadlocked") + "?ticket=" + wait.text("ticket");
+          administrator.expect(200, "DELETE", ticket, "");
+          return details(changes("deadlocked")).contains("deadlock");
+        });
     release("deadlocked", grant);
   }
 

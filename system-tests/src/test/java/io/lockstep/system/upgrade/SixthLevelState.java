@@ -114,11 +114,10 @@ final class SixthLevelState extends LevelState {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .pollDelay(Duration.ZERO)
-        .untilAsserted(
-            () ->
-                assertEquals(
-                    List.of("deadlock", "overdue", "overdue"),
-                    read("/v1/lock-reports/problems?prefix=" + root).findValuesAsText("problem")));
+        .untilAsserted(() ->
+            assertEquals(
+                List.of("deadlock", "overdue", "overdue"),
+                read("/v1/lock-reports/problems?prefix=" + root).findValuesAsText("problem")));
   }
 
   private JsonNode read(String target) {

@@ -24,14 +24,13 @@ public record SaslSecrets(
   /** Returns these secrets as the successors of {@code earlier}. */
   public SaslSecrets after(SaslSecrets earlier) {
     Map<String, String> old = new HashMap<>();
-    passwords.forEach(
-        (user, password) -> {
-          String before = earlier.passwords.get(user);
-          String different = password.equals(before) ? earlier.replaced.get(user) : before;
-          if (different != null) {
-            old.put(user, different);
-          }
-        });
+    passwords.forEach((user, password) -> {
+      String before = earlier.passwords.get(user);
+      String different = password.equals(before) ? earlier.replaced.get(user) : before;
+      if (different != null) {
+        old.put(user, different);
+      }
+    });
     return new SaslSecrets(passwords, kerberos, Map.copyOf(old));
   }
 

@@ -107,12 +107,10 @@ final class Logins {
       return responder.answerAuth(first, isProved);
     }
     if (authentication == null) {
-      return state.passTo(
-          view -> {
-            authentication =
-                new Authentication(shared, connection, session, view, credentials.utf8());
-            return false;
-          });
+      return state.passTo(view -> {
+        authentication = new Authentication(shared, connection, session, view, credentials.utf8());
+        return false;
+      });
     }
     Authentication.Next next = authentication.advance(shared.coordinator.view(), audit);
     if (next != Authentication.Next.WAIT) {

@@ -97,14 +97,13 @@ public final class LoopSessions {
   /** Runs on the apply thread. */
   private void published() {
     if (hasConnections && publishPosted.compareAndSet(false, true)) {
-      loop.execute(
-          () -> {
-            publishPosted.set(false);
-            if (hasConnections) {
-              checkAccess();
-              feed.advance();
-            }
-          });
+      loop.execute(() -> {
+        publishPosted.set(false);
+        if (hasConnections) {
+          checkAccess();
+          feed.advance();
+        }
+      });
     }
   }
 

@@ -259,11 +259,10 @@ public final class RequestParser {
     }
     items += entries.size();
     return entries.stream()
-        .map(
-            one ->
-                new AclEntry(
-                    one.getPerms(),
-                    new Identity(text(one.getId().getScheme()), text(one.getId().getId()))))
+        .map(one ->
+            new AclEntry(
+                one.getPerms(),
+                new Identity(text(one.getId().getScheme()), text(one.getId().getId()))))
         .toList();
   }
 

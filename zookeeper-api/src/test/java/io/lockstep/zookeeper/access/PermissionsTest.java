@@ -117,9 +117,8 @@ class PermissionsTest {
   }
 
   private static void assertRefused(Map<OpCode, Call> calls, Client client, String path) {
-    calls.forEach(
-        (code, call) ->
-            assertThrows(NoAuthException.class, () -> call.on(client.zk(), path), code::name));
+    calls.forEach((code, call) ->
+        assertThrows(NoAuthException.class, () -> call.on(client.zk(), path), code::name));
   }
 
   @Test

@@ -27,49 +27,45 @@ class LocalReadsTest {
   @Test
   void readMissesTheWriteOfAnotherSessionUntilASync() {
     trio.follower.clock.stop();
-    whileFollowerLags(
-        () -> {
-          writer.call(newNode("/new", 0));
-          assertEquals(
-              TreeError.NO_NODE.code(), reader.call(read(OpCode.EXISTS, "/new", true)).error());
-          reader.send(
-              new TestClient.Call(OpCode.SYNC, new SyncRequest("/")),
-              read(OpCode.EXISTS, "/new", false));
-        });
+    whileFollowerLags(() -> {
+      writer.call(newNode("/new", 0));
+      assertEquals(
+          TreeError.NO_NODE.code(), reader.call(read(OpCode.EXISTS, "/new", true)).error());
+      reader.send(
+          new TestClient.Call(OpCode.SYNC, new SyncRequest("/")),
+          read(OpCode.EXISTS, "/new", false));
+    });
     assertEquals(List.of("CREATED /new", "reply 3"), reader.summaries(2));
     assertEquals(0, reader.next().error());
   }
 
   @Test
   void readWaitsForTheWriteOfItsOwnSession() {
-    whileFollowerLags(
-        () -> {
-          reader.call(newNode("/new", 0));
-          reader.send(read(OpCode.EXISTS, "/new", false));
-        });
+    whileFollowerLags(() -> {
+      reader.call(newNode("/new", 0));
+      reader.send(read(OpCode.EXISTS, "/new", false));
+    });
     assertEquals(0, reader.next().error());
   }
 
   @Test
   void resumedSessionSeesNoOlderStateThanBefore() {
     List<TestClient> resumed = new ArrayList<>();
-    whileFollowerLags(
-        () -> {
-          writer.call(newNode("/new", 0));
-          resumed.add(writer.resumeAt(reader.loop));
-          resumed.getFirst().send(read(OpCode.EXISTS, "/new", false));
-        });
+    whileFollowerLags(() -> {
+      writer.call(newNode("/new", 0));
+      resumed.add(writer.resumeAt(reader.loop));
+      resumed.getFirst().send(read(OpCode.EXISTS, "/new", false));
+    });
     assertEquals(0, resumed.getFirst().next().error());
   }
 
   @Test
   void readAtANodeThatLagsForSecondsWaitsForACurrentState() {
-    whileFollowerLags(
-        () -> {
-          writer.call(newNode("/new", 0));
-          Waiting.until("the state is old", () -> !trio.follower.coordinator.local().within(5_000));
-          reader.send(read(OpCode.EXISTS, "/new", false));
-        });
+    whileFollowerLags(() -> {
+      writer.call(newNode("/new", 0));
+      Waiting.until("the state is old", () -> !trio.follower.coordinator.local().within(5_000));
+      reader.send(read(OpCode.EXISTS, "/new", false));
+    });
     assertEquals(0, reader.next().error());
   }
 

@@ -62,10 +62,8 @@ class OrderTest {
     client.send(
         IntStream.range(0, 100)
             .boxed()
-            .flatMap(
-                i ->
-                    Stream.of(
-                        read(OpCode.GET_DATA, "/a", false), delete("/none"), set("/a", i + 1)))
+            .flatMap(i ->
+                Stream.of(read(OpCode.GET_DATA, "/a", false), delete("/none"), set("/a", i + 1)))
             .toList());
     for (int i = 0; i < 100; i++) {
       assertEquals(i, client.next().body().getInt());

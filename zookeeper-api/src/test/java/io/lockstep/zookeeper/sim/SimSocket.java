@@ -48,11 +48,10 @@ final class SimSocket implements Wire {
 
   /** The client sends a frame. */
   void send(byte[] frame) {
-    toNode(
-        () -> {
-          unread.add(frame);
-          read();
-        });
+    toNode(() -> {
+      unread.add(frame);
+      read();
+    });
   }
 
   /** The client closes its end. */

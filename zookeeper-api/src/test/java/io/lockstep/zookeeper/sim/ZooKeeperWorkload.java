@@ -57,12 +57,11 @@ final class ZooKeeperWorkload implements Workload<AppliedResult> {
     cluster = system.cluster();
     simulation = cluster.simulation();
     system.observe(state -> history.add(state).forEach(this::changed));
-    cluster.observe(
-        (_, status) -> {
-          if (status.isLeader() && status.term() > termOf(Long.MAX_VALUE)) {
-            terms.put(history.revision() + 1, status.term());
-          }
-        });
+    cluster.observe((_, status) -> {
+      if (status.isLeader() && status.term() > termOf(Long.MAX_VALUE)) {
+        terms.put(history.revision() + 1, status.term());
+      }
+    });
   }
 
   void occurred(Occurrence occurrence) {

@@ -57,9 +57,8 @@ final class DebugArchive {
   private void addDiagnostics(String folder, byte[] body) {
     Json.parse(body)
         .fields()
-        .forEach(
-            (name, text) ->
-                files.put(folder + name.replaceAll("\\W", "_") + ".txt", text.asText()));
+        .forEach((name, text) ->
+            files.put(folder + name.replaceAll("\\W", "_") + ".txt", text.asText()));
   }
 
   private void put(String name, byte[] body) {

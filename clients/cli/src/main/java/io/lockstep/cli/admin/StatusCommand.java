@@ -146,9 +146,8 @@ public final class StatusCommand extends AdminCommand implements PlainArguments.
     List<String> counts =
         cluster.list("members").stream()
             .filter(member -> member.flag("connected") && member.has("connections"))
-            .map(
-                one ->
-                    Text.count(one.number("connections"), "connection") + " to " + one.text("id"))
+            .map(one ->
+                Text.count(one.number("connections"), "connection") + " to " + one.text("id"))
             .toList();
     if (!counts.isEmpty()) {
       output().line("Clients  " + String.join(", ", counts));

@@ -75,14 +75,13 @@ public final class HttpLists implements ListStore {
     Json conditions = Json.array();
     planned
         .reads()
-        .forEach(
-            (key, list) -> {
-              Json condition = Json.object().put("key", folder + key);
-              conditions.add(
-                  list.isEmpty()
-                      ? condition.put("exists", false)
-                      : condition.put("value", ListStore.textOf(list)));
-            });
+        .forEach((key, list) -> {
+          Json condition = Json.object().put("key", folder + key);
+          conditions.add(
+              list.isEmpty()
+                  ? condition.put("exists", false)
+                  : condition.put("value", ListStore.textOf(list)));
+        });
     Json puts = Json.array();
     for (String key : planned.appends()) {
       puts.add(

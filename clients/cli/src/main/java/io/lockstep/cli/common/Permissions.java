@@ -40,12 +40,11 @@ public final class Permissions {
     List<String> bounds = new ArrayList<>();
     permission
         .fields()
-        .forEach(
-            (field, value) -> {
-              if (!field.equals("on") && !field.equals("may")) {
-                bounds.add(field + " " + value.asText());
-              }
-            });
+        .forEach((field, value) -> {
+          if (!field.equals("on") && !field.equals("may")) {
+            bounds.add(field + " " + value.asText());
+          }
+        });
     return bounds.isEmpty() ? "all names" : String.join(" ", bounds);
   }
 }

@@ -27,16 +27,15 @@ public final class ShellCommand {
     ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script);
     restoreLocale(builder.environment());
     List<String> encoded = new ArrayList<>();
-    variables.forEach(
-        (name, value) -> {
-          if (value == null) {
-            builder.environment().remove(name);
-          } else if (CallerBytes.isAscii(value)) {
-            builder.environment().put(name, value);
-          } else {
-            encoded.add(escape(name + "=" + value));
-          }
-        });
+    variables.forEach((name, value) -> {
+      if (value == null) {
+        builder.environment().remove(name);
+      } else if (CallerBytes.isAscii(value)) {
+        builder.environment().put(name, value);
+      } else {
+        encoded.add(escape(name + "=" + value));
+      }
+    });
     if (!encoded.isEmpty() || !CallerBytes.isAscii(script)) {
       encoded.addAll(0, List.of("/bin/sh", "-c", DECODE, "sh"));
       encoded.add(escape(script));

@@ -49,10 +49,9 @@ final class BackupRevert {
     Map<Bytes, ImportEntry> missing = new HashMap<>();
     backup.entries().forEach(entry -> missing.put(entry.key(), entry));
     keys.forEachRemaining(current -> compare(current, missing.remove(current.key())));
-    missing.forEach(
-        (key, target) ->
-            changes.put(
-                key, new Change(target.leased() ? Action.SKIP : Action.CREATE, key, null, target)));
+    missing.forEach((key, target) ->
+        changes.put(
+            key, new Change(target.leased() ? Action.SKIP : Action.CREATE, key, null, target)));
   }
 
   private void compare(KeyValue current, @Nullable ImportEntry target) {

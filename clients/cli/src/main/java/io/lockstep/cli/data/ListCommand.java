@@ -74,15 +74,14 @@ public final class ListCommand extends ClusterCommand {
     Times times = Times.of(invocation());
     Table table = new Table("KEY", "REVISION", "TIME", "AUTHOR", "LEASE", "VALUE");
     try (Progress progress = output().progress(scan::progress)) {
-      scan.forEachRemaining(
-          item ->
-              table.row(
-                  item.key(),
-                  item.modRevision(),
-                  item.stamp().map(stamp -> times.format(stamp.time())).orElse(null),
-                  item.stamp().flatMap(Stamp::author).orElse(null),
-                  item.lease().orElse(null),
-                  Fields.preview(item.value())));
+      scan.forEachRemaining(item ->
+          table.row(
+              item.key(),
+              item.modRevision(),
+              item.stamp().map(stamp -> times.format(stamp.time())).orElse(null),
+              item.stamp().flatMap(Stamp::author).orElse(null),
+              item.lease().orElse(null),
+              Fields.preview(item.value())));
     }
     return table;
   }

@@ -86,10 +86,9 @@ public final class SequenceCommands {
           lockstep()
               .ids()
               .sequence(name)
-              .orElseThrow(
-                  () ->
-                      CommandException.refused(
-                          "There is no sequence '" + name + "'. 'lockstep id list' shows all."));
+              .orElseThrow(() ->
+                  CommandException.refused(
+                      "There is no sequence '" + name + "'. 'lockstep id list' shows all."));
       output().result(json(sequence), table(List.of(sequence)));
       return ExitStatus.OK;
     }

@@ -55,9 +55,8 @@ record WatchedEvent(Json json, String kind) {
       Set<String> shown =
           Set.of("revision", "time", "author", "type", "initial", kind, kind + "_b64");
       json.fields()
-          .forEach(
-              (name, value) ->
-                  line.append(shown.contains(name) ? "" : " " + name + "=" + value.asText()));
+          .forEach((name, value) ->
+              line.append(shown.contains(name) ? "" : " " + name + "=" + value.asText()));
     } else if (json.text("type").equals("put")) {
       line.append(' ').append(Fields.bytes(json, "value"));
     }

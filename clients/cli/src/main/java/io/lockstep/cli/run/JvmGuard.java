@@ -88,11 +88,10 @@ final class JvmGuard extends Guard {
   @Override
   void setDeadline(Supplier<Duration> remaining, Duration ttl) {
     long end = System.nanoTime() + remaining.get().toNanos();
-    orders.add(
-        () -> {
-          termAt = end - TimeUnit.MILLISECONDS.toNanos(termMarginMillis(ttl));
-          killAt = end - TimeUnit.MILLISECONDS.toNanos(KILL_MARGIN_MILLIS);
-        });
+    orders.add(() -> {
+      termAt = end - TimeUnit.MILLISECONDS.toNanos(termMarginMillis(ttl));
+      killAt = end - TimeUnit.MILLISECONDS.toNanos(KILL_MARGIN_MILLIS);
+    });
   }
 
   /** Java cannot see the descriptors of another process, so this guard misses daemons. */
@@ -197,11 +196,10 @@ final class JvmGuard extends Guard {
 
   @Override
   void kill() {
-    orders.add(
-        () -> {
-          closed = true;
-          commands.values().forEach(JvmCommand::kill);
-        });
+    orders.add(() -> {
+      closed = true;
+      commands.values().forEach(JvmCommand::kill);
+    });
   }
 
   @Override

@@ -39,10 +39,9 @@ public final class Processes {
 
   static void killTree(long pid) {
     ProcessHandle.of(pid)
-        .ifPresent(
-            process -> {
-              process.descendants().forEach(ProcessHandle::destroyForcibly);
-              process.destroyForcibly();
-            });
+        .ifPresent(process -> {
+          process.descendants().forEach(ProcessHandle::destroyForcibly);
+          process.destroyForcibly();
+        });
   }
 }

@@ -9,11 +9,10 @@ final class Threads {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
     Thread.UncaughtExceptionHandler printer = thread.getUncaughtExceptionHandler();
-    thread.setUncaughtExceptionHandler(
-        (ended, cause) -> {
-          onFailure.run();
-          printer.uncaughtException(ended, cause);
-        });
+    thread.setUncaughtExceptionHandler((ended, cause) -> {
+      onFailure.run();
+      printer.uncaughtException(ended, cause);
+    });
     thread.start();
   }
 }

@@ -102,10 +102,9 @@ final class Differences {
   private void noteIfGuarded(SourceNode node) {
     if (guarded == null
         && node.acl().stream()
-            .allMatch(
-                entry ->
-                    (entry.getPerms() & ADMIN) == 0
-                        || entry.getId().getScheme().matches("digest|sasl"))) {
+            .allMatch(entry ->
+                (entry.getPerms() & ADMIN) == 0
+                    || entry.getId().getScheme().matches("digest|sasl"))) {
       guarded = node;
     }
   }
@@ -116,21 +115,19 @@ final class Differences {
 
   /** Returns all differences. */
   List<String> finish(SourceSettings source, boolean usesSasl) {
-    listBytes.forEach(
-        (path, bytes) ->
-            addIf(
-                bytes > REPLY_BYTES_MAX,
-                "the names of the children of '"
-                    + path
-                    + "' exceed 32 MiB, so no client can list them: delete some"));
-    ephemerals.forEach(
-        (id, paths) ->
-            addIf(
-                paths.getCount() > EPHEMERALS_MAX || paths.getSum() > EPHEMERAL_CHARACTERS_MAX,
-                "session 0x"
-                    + Long.toHexString(id)
-                    + " has more than 50,000 ephemeral nodes, or 16 MiB of their paths: use several"
-                    + " sessions"));
+    listBytes.forEach((path, bytes) ->
+        addIf(
+            bytes > REPLY_BYTES_MAX,
+            "the names of the children of '"
+                + path
+                + "' exceed 32 MiB, so no client can list them: delete some"));
+    ephemerals.forEach((id, paths) ->
+        addIf(
+            paths.getCount() > EPHEMERALS_MAX || paths.getSum() > EPHEMERAL_CHARACTERS_MAX,
+            "session 0x"
+                + Long.toHexString(id)
+                + " has more than 50,000 ephemeral nodes, or 16 MiB of their paths: use several"
+                + " sessions"));
     if (hasAcls) {
       SourceSettings.Stranger stranger =
           guarded == null ? SourceSettings.Stranger.UNKNOWN : source.tryAsStranger(guarded);
@@ -177,12 +174,11 @@ final class Differences {
         target.flag("enforced"),
         "Lockstep enforces permissions: give each client, or the user anonymous, a role for its"
             + " subtree");
-    digestUsers.forEach(
-        user ->
-            found.add(
-                "ACLs have a digest of '"
-                    + user
-                    + "', and Lockstep has such a user: give both the same password"));
+    digestUsers.forEach(user ->
+        found.add(
+            "ACLs have a digest of '"
+                + user
+                + "', and Lockstep has such a user: give both the same password"));
     long ofTarget = target.number("timeout_ms_max");
     long ofSource = ofTarget == 0 ? 0 : source.timeoutMillisMax();
     addIf(

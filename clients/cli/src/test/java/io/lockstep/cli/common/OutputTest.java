@@ -68,11 +68,10 @@ class OutputTest {
     Output output = output(true, Map.of());
     CompletableFuture<Boolean> asked = new CompletableFuture<>();
     Progress progress =
-        output.progress(
-            () -> {
-              asked.complete(true);
-              return "waiting";
-            });
+        output.progress(() -> {
+          asked.complete(true);
+          return "waiting";
+        });
     try (progress) {
       asked.get(60, TimeUnit.SECONDS);
     }

@@ -61,12 +61,11 @@ class TimesTest {
             "03:00 CET", "not a time zone",
             "2026-03-29 02:30", "does not exist",
             "2026-10-25 02:30", "occurs twice")
-        .forEach(
-            (text, cause) -> {
-              String message =
-                  assertThrows(IllegalArgumentException.class, () -> BERLIN.parse(text, NOW))
-                      .getMessage();
-              assertTrue(message.contains(cause), message);
-            });
+        .forEach((text, cause) -> {
+          String message =
+              assertThrows(IllegalArgumentException.class, () -> BERLIN.parse(text, NOW))
+                  .getMessage();
+          assertTrue(message.contains(cause), message);
+        });
   }
 }

@@ -23,16 +23,15 @@ final class AsyncCalls {
       Threads threads, Callable<T> call, CompletableFuture<?> future, Consumer<T> receiver) {
     AtomicReference<Runnable> delivery = new AtomicReference<>(() -> {});
     FutureTask<Boolean> task =
-        new FutureTask<>(
-            () -> {
-              try {
-                T result = call.call();
-                delivery.set(() -> receiver.accept(result));
-              } catch (Throwable e) {
-                delivery.set(() -> future.completeExceptionally(e));
-              }
-              return true;
-            });
+        new FutureTask<>(() -> {
+          try {
+            T result = call.call();
+            delivery.set(() -> receiver.accept(result));
+          } catch (Throwable e) {
+            delivery.set(() -> future.completeExceptionally(e));
+          }
+          return true;
+        });
     future.whenComplete((result, failure) -> task.cancel(true));
     Runnable work =
         () -> {

@@ -91,15 +91,14 @@ final class BlockGenerator implements IdGenerator {
 
     private void fail(Throwable cause) {
       failure = cause;
-      finish(
-          () -> {
-            pausedUntil = clock.nanos() + PAUSE_AFTER_FAILURE;
-            if (isExhausted(cause)) {
-              // The refusal also confirms the cluster, so the last ids in memory stay usable.
-              confirmedAt = startedAt;
-              nextSize = 1;
-            }
-          });
+      finish(() -> {
+        pausedUntil = clock.nanos() + PAUSE_AFTER_FAILURE;
+        if (isExhausted(cause)) {
+          // The refusal also confirms the cluster, so the last ids in memory stay usable.
+          confirmedAt = startedAt;
+          nextSize = 1;
+        }
+      });
     }
 
     private void finish(Runnable update) {

@@ -86,11 +86,10 @@ public final class Client implements Lockstep {
     }
     GrantRequest request =
         claim(name)
-            .withIntent(
-                intent ->
-                    every.compareTo(CallerIntent.EVERY_MAX) > 0
-                        ? intent
-                        : intent.withPeriodLength(every));
+            .withIntent(intent ->
+                every.compareTo(CallerIntent.EVERY_MAX) > 0
+                    ? intent
+                    : intent.withPeriodLength(every));
     return new OnceRequest(
         grants, request, () -> OnceRequest.periodAt(Instant.now(), every), false);
   }

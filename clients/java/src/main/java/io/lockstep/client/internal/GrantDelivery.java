@@ -43,11 +43,10 @@ final class GrantDelivery {
 
   private void deliver(HeldGrant grant) {
     boolean unwanted =
-        locked(
-            () -> {
-              offered = future.hasOtherWaiters() || future.isDone() ? null : grant;
-              return withdraw().isPresent();
-            });
+        locked(() -> {
+          offered = future.hasOtherWaiters() || future.isDone() ? null : grant;
+          return withdraw().isPresent();
+        });
     if (unwanted || !future.complete(grant)) {
       future.completeExceptionally(reachedNobody());
       GuardedTask.release(grant);
@@ -57,11 +56,10 @@ final class GrantDelivery {
   /** Runs after the end of each stage. */
   void withdrawIfUnwanted() {
     locked(this::withdraw)
-        .ifPresent(
-            grant -> {
-              future.obtrudeException(reachedNobody());
-              grant.abandon();
-            });
+        .ifPresent(grant -> {
+          future.obtrudeException(reachedNobody());
+          grant.abandon();
+        });
   }
 
   /** Returns the grant if no function has got it, and none will. */
@@ -76,13 +74,12 @@ final class GrantDelivery {
 
   /** Returns the second acquire for a reader of this stage, if the reader can have one. */
   Optional<GrantStage> repeatFor(GrantStage stage) {
-    return locked(
-        () -> {
-          if (stage.equals(future) && mayRepeat && repeated == null) {
-            repeated = repeat.get();
-          }
-          return Optional.ofNullable(stage.equals(future) ? repeated : null);
-        });
+    return locked(() -> {
+      if (stage.equals(future) && mayRepeat && repeated == null) {
+        repeated = repeat.get();
+      }
+      return Optional.ofNullable(stage.equals(future) ? repeated : null);
+    });
   }
 
   /**
@@ -91,12 +88,11 @@ final class GrantDelivery {
    */
   void abandonRepeat(GrantStage second) {
     boolean wasPresent =
-        locked(
-            () -> {
-              boolean isPresent = second.equals(repeated);
-              repeated = isPresent ? null : repeated;
-              return isPresent;
-            });
+        locked(() -> {
+          boolean isPresent = second.equals(repeated);
+          repeated = isPresent ? null : repeated;
+          return isPresent;
+        });
     if (wasPresent && !second.cancel(true) && !second.isCompletedExceptionally()) {
       ((HeldGrant) second.join()).abandon();
     }
@@ -104,25 +100,23 @@ final class GrantDelivery {
 
   /** Rules a second acquire out, or returns the one that has begun. */
   Optional<GrantStage> endRepeatFor(GrantStage stage) {
-    return locked(
-        () -> {
-          mayRepeat &= !stage.equals(future);
-          return repeatFor(stage);
-        });
+    return locked(() -> {
+      mayRepeat &= !stage.equals(future);
+      return repeatFor(stage);
+    });
   }
 
   /** Records that the program has the value of a stage, unless the client has withdrawn it. */
   Grant take(Grant value) {
-    return locked(
-        () -> {
-          if (offered != null && offered.equals(value)) {
-            if (withdrawn) {
-              throw reachedNobody();
-            }
-            offered = null;
-          }
-          return value;
-        });
+    return locked(() -> {
+      if (offered != null && offered.equals(value)) {
+        if (withdrawn) {
+          throw reachedNobody();
+        }
+        offered = null;
+      }
+      return value;
+    });
   }
 
   private <T> T locked(Supplier<T> function) {

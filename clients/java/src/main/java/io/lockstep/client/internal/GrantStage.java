@@ -81,12 +81,11 @@ final class GrantStage extends CompletableFuture<Grant> {
     GrantStage relay = new GrantStage(delivery, copies);
     relays.add(relay);
     stage.handle(relay::end);
-    relay.waiting.whenComplete(
-        (value, failure) -> {
-          relay.end(value, failure);
-          stage.cancel(false);
-          delivery.withdrawIfUnwanted();
-        });
+    relay.waiting.whenComplete((value, failure) -> {
+      relay.end(value, failure);
+      stage.cancel(false);
+      delivery.withdrawIfUnwanted();
+    });
     return relay;
   }
 

@@ -213,13 +213,12 @@ final class KeyClient implements KeyValues {
 
   private CompletableFuture<List<KeyValue>> collect(Operation<KeyPage> read, List<KeyValue> items) {
     return read.callAsync(api)
-        .thenCompose(
-            page -> {
-              items.addAll(page.items());
-              return page.following()
-                  .map(next -> collect(next, items))
-                  .orElseGet(() -> CompletableFuture.completedFuture(List.copyOf(items)));
-            });
+        .thenCompose(page -> {
+          items.addAll(page.items());
+          return page.following()
+              .map(next -> collect(next, items))
+              .orElseGet(() -> CompletableFuture.completedFuture(List.copyOf(items)));
+        });
   }
 
   private Operation<Optional<KeyValue>> getOperation(Bytes key) {

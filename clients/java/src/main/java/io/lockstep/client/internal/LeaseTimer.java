@@ -134,14 +134,13 @@ final class LeaseTimer {
   }
 
   void onDoubt(Listeners listeners, Runnable listener) {
-    change(
-        () -> {
-          subscribers.add(listeners);
-          listeners.doubt.add(listener);
-          if (state == State.IN_DOUBT || state == State.LOST) {
-            listeners.warn(List.of(listener));
-          }
-        });
+    change(() -> {
+      subscribers.add(listeners);
+      listeners.doubt.add(listener);
+      if (state == State.IN_DOUBT || state == State.LOST) {
+        listeners.warn(List.of(listener));
+      }
+    });
   }
 
   void onLost(Runnable listener) {
@@ -149,14 +148,13 @@ final class LeaseTimer {
   }
 
   void onLost(Listeners listeners, Runnable listener) {
-    change(
-        () -> {
-          subscribers.add(listeners);
-          listeners.lost.add(listener);
-          if (state == State.LOST) {
-            listeners.warn(List.of(listener));
-          }
-        });
+    change(() -> {
+      subscribers.add(listeners);
+      listeners.lost.add(listener);
+      if (state == State.LOST) {
+        listeners.warn(List.of(listener));
+      }
+    });
   }
 
   void onRenewed(Runnable listener) {
@@ -164,11 +162,10 @@ final class LeaseTimer {
   }
 
   void onRenewed(Listeners listeners, Runnable listener) {
-    change(
-        () -> {
-          subscribers.add(listeners);
-          listeners.renewed.add(listener);
-        });
+    change(() -> {
+      subscribers.add(listeners);
+      listeners.renewed.add(listener);
+    });
   }
 
   void remove(Listeners listeners) {
@@ -248,45 +245,42 @@ final class LeaseTimer {
   }
 
   void renewed(Expiry next) {
-    change(
-        () -> {
-          boolean overtaken = !renewing && next.deadline() - expiry.deadline() < 0;
-          if (!isLive() || overtaken) {
-            return;
-          }
-          renewing = false;
-          renewalFailure = null;
-          expiry = next;
-          renewAt = next.renewAt();
-          if (state == State.IN_DOUBT && !stopping && !next.isInDoubt(clock.nanos())) {
-            state = State.HELD;
-            log.info(subject + " is held again, because a renewal has succeeded.");
-          }
-          subscribers.forEach(Listeners::reportRenewal);
-        });
+    change(() -> {
+      boolean overtaken = !renewing && next.deadline() - expiry.deadline() < 0;
+      if (!isLive() || overtaken) {
+        return;
+      }
+      renewing = false;
+      renewalFailure = null;
+      expiry = next;
+      renewAt = next.renewAt();
+      if (state == State.IN_DOUBT && !stopping && !next.isInDoubt(clock.nanos())) {
+        state = State.HELD;
+        log.info(subject + " is held again, because a renewal has succeeded.");
+      }
+      subscribers.forEach(Listeners::reportRenewal);
+    });
   }
 
   void renewalFailed(String reason) {
-    change(
-        () -> {
-          if (!renewing) {
-            return; // A hedge has succeeded.
-          }
-          long now = clock.nanos();
-          renewing = false;
-          renewalFailure = reason;
-          renewAt = now + Math.min(RETRY_PAUSE_MAX, (expiry.deadline() - now) / 50);
-        });
+    change(() -> {
+      if (!renewing) {
+        return; // A hedge has succeeded.
+      }
+      long now = clock.nanos();
+      renewing = false;
+      renewalFailure = reason;
+      renewAt = now + Math.min(RETRY_PAUSE_MAX, (expiry.deadline() - now) / 50);
+    });
   }
 
   /** Begins a doubt that no renewal ends, because the client is closed. */
   void stopWork() {
     stopping = true;
-    change(
-        () -> {
-          closedAt = closedAt == null ? clock.nanos() : closedAt;
-          markInDoubt();
-        });
+    change(() -> {
+      closedAt = closedAt == null ? clock.nanos() : closedAt;
+      markInDoubt();
+    });
   }
 
   void lose(String reason) {
@@ -295,25 +289,23 @@ final class LeaseTimer {
 
   /** Ends the renewals, and returns the state before that. */
   State release() {
-    return read(
-        () -> {
-          State before = state;
-          if (isLive()) {
-            state = State.RELEASED;
-          }
-          return before;
-        });
+    return read(() -> {
+      State before = state;
+      if (isLive()) {
+        state = State.RELEASED;
+      }
+      return before;
+    });
   }
 
   /** Records that the release came too late. The work has stopped, so no listener runs. */
   void lostBeforeRelease(String reason) {
-    change(
-        () -> {
-          state = State.LOST;
-          doubted = true;
-          lossReason = reason;
-          log.warn(lossMessage());
-        });
+    change(() -> {
+      state = State.LOST;
+      doubted = true;
+      lossReason = reason;
+      log.warn(lossMessage());
+    });
   }
 
   private boolean isLive() {
@@ -372,10 +364,9 @@ final class LeaseTimer {
   }
 
   private void change(Runnable action) {
-    read(
-        () -> {
-          action.run();
-          return state;
-        });
+    read(() -> {
+      action.run();
+      return state;
+    });
   }
 }

@@ -58,12 +58,11 @@ final class Problems {
       StringJoiner names = new StringJoiner(" ", " for the ", "").setEmptyValue("");
       needs
           .fields()
-          .forEach(
-              (field, value) -> {
-                if (!field.equals("on") && !field.equals("may")) {
-                  names.add(field + " '" + value.asText() + "'");
-                }
-              });
+          .forEach((field, value) -> {
+            if (!field.equals("on") && !field.equals("may")) {
+              names.add(field + " '" + value.asText() + "'");
+            }
+          });
       return "your user lacks the permission %s:%s%s: ask an administrator to grant it"
           .formatted(needs.text("on", ""), needs.text("may", ""), names);
     }

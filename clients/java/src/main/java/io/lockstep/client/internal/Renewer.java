@@ -182,14 +182,13 @@ final class Renewer {
 
   /** Reports any exception to the timers, because a timer allows only one renewal at a time. */
   private void start(List<Entry> batch, Runnable renewal) {
-    api.threads.renewals.execute(
-        () -> {
-          try {
-            renewal.run();
-          } catch (Throwable e) {
-            batch.forEach(entry -> entry.timer.renewalFailed(e.toString()));
-          }
-        });
+    api.threads.renewals.execute(() -> {
+      try {
+        renewal.run();
+      } catch (Throwable e) {
+        batch.forEach(entry -> entry.timer.renewalFailed(e.toString()));
+      }
+    });
   }
 
   private void renew(Entry entry) {

@@ -103,16 +103,15 @@ final class ShardLoop implements WatchThread.Receiver {
 
   @Override
   public void ended(LockstepException reason) {
-    events.add(
-        () -> {
-          if (LeaseClient.hasEnded(reason)
-              || reason.code().equals("worker-not-found")
-              || reason.code().equals("group-not-found")) {
-            lease.timer.lose(reason.getMessage());
-          } else {
-            fail(reason);
-          }
-        });
+    events.add(() -> {
+      if (LeaseClient.hasEnded(reason)
+          || reason.code().equals("worker-not-found")
+          || reason.code().equals("group-not-found")) {
+        lease.timer.lose(reason.getMessage());
+      } else {
+        fail(reason);
+      }
+    });
   }
 
   /** Handles one event, or starts one task. Events go first, so many starts delay no stop. */

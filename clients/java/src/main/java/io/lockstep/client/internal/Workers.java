@@ -46,12 +46,11 @@ final class Workers implements Executor {
 
   /** Queues the task. Returns false if the pool has no thread, so that the task must wait. */
   boolean tryExecute(Runnable task) {
-    return locked(
-        () -> {
-          tasks.add(task);
-          changed.signal();
-          return grow();
-        });
+    return locked(() -> {
+      tasks.add(task);
+      changed.signal();
+      return grow();
+    });
   }
 
   /** Runs the task only if a thread can begin it at once. */
@@ -61,22 +60,20 @@ final class Workers implements Executor {
 
   /** Keeps a thread ready from now on. Returns whether the pool has one. */
   boolean reserve() {
-    return locked(
-        () -> {
-          reserved = !reserveEnded;
-          return grow() || reserveEnded;
-        });
+    return locked(() -> {
+      reserved = !reserveEnded;
+      return grow() || reserveEnded;
+    });
   }
 
   /** Lets each thread end as soon as it has no task. */
   void endReserve() {
-    locked(
-        () -> {
-          reserved = false;
-          reserveEnded = true;
-          changed.signalAll();
-          return true;
-        });
+    locked(() -> {
+      reserved = false;
+      reserveEnded = true;
+      changed.signalAll();
+      return true;
+    });
   }
 
   /** Starts a thread if tasks wait for one. Returns whether the pool has a thread. */
@@ -90,12 +87,11 @@ final class Workers implements Executor {
 
   /** Drops the queued tasks, and interrupts those that run. */
   void cancelAll() {
-    locked(
-        () -> {
-          tasks.clear();
-          threads.forEach(Thread::interrupt);
-          return true;
-        });
+    locked(() -> {
+      tasks.clear();
+      threads.forEach(Thread::interrupt);
+      return true;
+    });
   }
 
   /** A reserved pool stays one thread ahead, because a task may block for good. */

@@ -37,11 +37,10 @@ class ConnectionMonitorTest {
   void idleClientReportsAnOutageAndItsEndToItsOpenListeners() throws Exception {
     BlockingQueue<ConnectionState> removed = new LinkedBlockingQueue<>();
     Subscription first = client.onConnectionChange(removed::add);
-    client.onConnectionChange(
-        state -> {
-          states.add(state);
-          Thread.currentThread().interrupt();
-        });
+    client.onConnectionChange(state -> {
+      states.add(state);
+      Thread.currentThread().interrupt();
+    });
     assertEquals(CONNECTED, states.take());
     first.close();
 

@@ -113,11 +113,10 @@ class ConnectionsTest {
   @Test
   void idleConnectionThatTheNodeHasClosedIsNotUsed() throws Exception {
     try (SocketNode node =
-            new SocketNode(
-                connection -> {
-                  SocketNode.readHead(connection);
-                  SocketNode.write(connection, OK);
-                });
+            new SocketNode(connection -> {
+              SocketNode.readHead(connection);
+              SocketNode.write(connection, OK);
+            });
         Api api = connect("127.0.0.1:" + node.port())) {
       api.call(writeOnce());
       node.connections.getFirst().close();
@@ -162,12 +161,11 @@ class ConnectionsTest {
   @Test
   void responseThatKeepsArrivingWithoutAnEndTimesOut() throws Exception {
     try (SocketNode node =
-            new SocketNode(
-                connection -> {
-                  while (true) {
-                    SocketNode.write(connection, "HTTP/1.1 100 Continue\r\n\r\n");
-                  }
-                });
+            new SocketNode(connection -> {
+              while (true) {
+                SocketNode.write(connection, "HTTP/1.1 100 Continue\r\n\r\n");
+              }
+            });
         Api api = connect("127.0.0.1:" + node.port())) {
       Request request = writeOnce().attemptTimeout(Duration.ofMillis(300));
 
@@ -178,15 +176,14 @@ class ConnectionsTest {
   @Test
   void refusalBeforeTheEndOfALargeRequestIsReported() throws Exception {
     try (SocketNode node =
-            new SocketNode(
-                connection -> {
-                  SocketNode.readHead(connection);
-                  String body = "{\"code\":\"too-large\",\"outcome\":\"not_applied\"}";
-                  SocketNode.write(
-                      connection,
-                      "HTTP/1.1 413 No\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
-                  connection.close();
-                });
+            new SocketNode(connection -> {
+              SocketNode.readHead(connection);
+              String body = "{\"code\":\"too-large\",\"outcome\":\"not_applied\"}";
+              SocketNode.write(
+                  connection,
+                  "HTTP/1.1 413 No\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
+              connection.close();
+            });
         Api api = connect("127.0.0.1:" + node.port())) {
       assertEquals("too-large", failure(api, writeOnce().body(new byte[32 << 20])).code());
     }
@@ -195,13 +192,12 @@ class ConnectionsTest {
   @Test
   void streamOutlastsItsAttemptAndASilence() throws Exception {
     try (SocketNode node =
-            new SocketNode(
-                connection -> {
-                  SocketNode.readHead(connection);
-                  SocketNode.write(
-                      connection,
-                      "HTTP/1.1 200 OK\r\nLockstep-Node: a\r\nTransfer-Encoding: chunked\r\n\r\n3");
-                });
+            new SocketNode(connection -> {
+              SocketNode.readHead(connection);
+              SocketNode.write(
+                  connection,
+                  "HTTP/1.1 200 OK\r\nLockstep-Node: a\r\nTransfer-Encoding: chunked\r\n\r\n3");
+            });
         Api api = connect("127.0.0.1:" + node.port());
         ResponseStream stream =
             api.open(Request.get("/v1/watch/a").attemptTimeout(Duration.ofMillis(200)))) {
@@ -218,11 +214,10 @@ class ConnectionsTest {
   void interruptEndsAWaitForASilentNode(String scheme, boolean virtual) throws Exception {
     CountDownLatch arrived = new CountDownLatch(1);
     try (SocketNode node =
-            new SocketNode(
-                connection -> {
-                  assertTrue(connection.getInputStream().read() >= 0);
-                  arrived.countDown();
-                });
+            new SocketNode(connection -> {
+              assertTrue(connection.getInputStream().read() >= 0);
+              arrived.countDown();
+            });
         Api api = connect(scheme + "://127.0.0.1:" + node.port())) {
       FutureTask<Response> call =
           new FutureTask<>(() -> api.callInterruptibly(writeOnce().waits(Duration.ofHours(1))));
@@ -261,11 +256,10 @@ class ConnectionsTest {
   @Test
   void httpsAtAPlainPortSaysToWriteHttp() throws Exception {
     try (SocketNode node =
-            new SocketNode(
-                connection -> {
-                  SocketNode.write(connection, "HTTP/1.1 400 No\r\nContent-Length: 0\r\n\r\n");
-                  connection.getInputStream().readAllBytes();
-                });
+            new SocketNode(connection -> {
+              SocketNode.write(connection, "HTTP/1.1 400 No\r\nContent-Length: 0\r\n\r\n");
+              connection.getInputStream().readAllBytes();
+            });
         Api api = connect("https://127.0.0.1:" + node.port())) {
       String message = failure(api, writeOnce()).getMessage();
 
@@ -279,11 +273,10 @@ class ConnectionsTest {
     BlockingQueue<String> heads = new LinkedBlockingQueue<>();
     ProxySelector before = ProxySelector.getDefault();
     try (SocketNode proxy =
-        new SocketNode(
-            connection -> {
-              heads.add(SocketNode.readHead(connection));
-              SocketNode.write(connection, "HTTP/1.1 407 No\r\nContent-Length: 0\r\n\r\n");
-            })) {
+        new SocketNode(connection -> {
+          heads.add(SocketNode.readHead(connection));
+          SocketNode.write(connection, "HTTP/1.1 407 No\r\nContent-Length: 0\r\n\r\n");
+        })) {
       ProxySelector.setDefault(
           ProxySelector.of(
               new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), proxy.port())));

@@ -107,10 +107,9 @@ class CredentialsTest {
       tokenOfNextCall(client);
       write("ne");
 
-      Waits.until(
-          () ->
-              tokenOfNextCall(client).equals("old")
-                  && node.seen.stream().anyMatch(r -> token(r).equals("ne")));
+      Waits.until(() ->
+          tokenOfNextCall(client).equals("old")
+              && node.seen.stream().anyMatch(r -> token(r).equals("ne")));
     }
   }
 
@@ -119,9 +118,8 @@ class CredentialsTest {
     AtomicInteger loadsAfterExpiry = new AtomicInteger();
     Settings.Builder settings =
         node.settings()
-            .tokenSupplier(
-                () ->
-                    node.seen.size() > 1 && loadsAfterExpiry.incrementAndGet() > 2 ? "new" : "old");
+            .tokenSupplier(() ->
+                node.seen.size() > 1 && loadsAfterExpiry.incrementAndGet() > 2 ? "new" : "old");
     try (Client client = new Client(settings.build(Map.of()))) {
       tokenOfNextCall(client);
       node.script = request -> token(request).equals("new") ? Reply.granted("l") : EXPIRED;
@@ -209,13 +207,12 @@ class CredentialsTest {
   void supplierWithoutATokenFailsTheCallAndNoMessageHasTheToken(String result) {
     Settings.Builder settings =
         node.settings()
-            .tokenSupplier(
-                () ->
-                    switch (result) {
-                      case "throws" -> throw new IllegalStateException("bad response: secret");
-                      case "null" -> null;
-                      default -> result;
-                    });
+            .tokenSupplier(() ->
+                switch (result) {
+                  case "throws" -> throw new IllegalStateException("bad response: secret");
+                  case "null" -> null;
+                  default -> result;
+                });
     try (Client client = new Client(settings.build(Map.of()))) {
       LockstepException error =
           assertThrows(LockstepException.class, () -> tokenOfNextCall(client));

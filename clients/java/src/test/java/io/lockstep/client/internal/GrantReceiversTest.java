@@ -178,21 +178,19 @@ class GrantReceiversTest {
     CompletableFuture<Boolean> end = new CompletableFuture<>();
     List<CompletableFuture<Boolean>> hung =
         Stream.of("a", "b")
-            .map(
-                name ->
-                    patient
-                        .lock(name)
-                        .callAsync(Duration.ZERO, grant -> received.add(grant) && end.join()))
+            .map(name ->
+                patient
+                    .lock(name)
+                    .callAsync(Duration.ZERO, grant -> received.add(grant) && end.join()))
             .toList();
     Waits.until(() -> received.size() == 2);
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
     received
         .getFirst()
-        .onLost(
-            () -> {
-              patient.close();
-              closed.complete(true);
-            });
+        .onLost(() -> {
+          patient.close();
+          closed.complete(true);
+        });
 
     ((HeldGrant) received.getFirst()).timer.lose("by the test.");
 
@@ -406,11 +404,10 @@ class GrantReceiversTest {
     CompletableFuture<Boolean> end = new CompletableFuture<>();
     CompletableFuture<?> stage =
         acquireAsync()
-            .thenAccept(
-                grant -> {
-                  received.add(grant);
-                  end.join();
-                });
+            .thenAccept(grant -> {
+              received.add(grant);
+              end.join();
+            });
     free.countDown();
     Waits.until(() -> !received.isEmpty());
 

@@ -54,11 +54,10 @@ class LogTest {
   void unreachableGrantIsLoggedWithItsOriginAndStillRenewed() {
     hold("closed").close();
     acquireAndForget();
-    Waits.until(
-        () -> {
-          System.gc();
-          return !log.lines.isEmpty();
-        });
+    Waits.until(() -> {
+      System.gc();
+      return !log.lines.isEmpty();
+    });
     now.set(SECONDS.toNanos(60));
 
     node.awaitRequest("POST /v1/locks/forgotten:renew");

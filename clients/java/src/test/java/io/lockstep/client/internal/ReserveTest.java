@@ -104,11 +104,10 @@ class ReserveTest {
     Grant other = acquire();
     CountDownLatch entered = new CountDownLatch(1);
     CompletableFuture<Boolean> end = new CompletableFuture<>();
-    blocked.onLost(
-        () -> {
-          entered.countDown();
-          end.join();
-        });
+    blocked.onLost(() -> {
+      entered.countDown();
+      end.join();
+    });
     ((HeldGrant) blocked).timer.lose("by the test.");
     entered.await();
     resources.noThreads = true;

@@ -134,14 +134,13 @@ class ShardWorkerTest {
   @Test
   void taskThatSwallowsInterruptsGetsMoreAQuarterOfTheTtlAfterALoss() throws Exception {
     CompletableFuture<LockstepException> end =
-        start(
-            _ -> {
-              now.addAndGet(Duration.ofMinutes(3).toNanos());
-              Waits.passTheTimeToCleanUp(now);
-              for (int i = 0; i < 3; i++) {
-                assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
-              }
-            });
+        start(_ -> {
+          now.addAndGet(Duration.ofMinutes(3).toNanos());
+          Waits.passTheTimeToCleanUp(now);
+          for (int i = 0; i < 3; i++) {
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+          }
+        });
 
     assertEquals("grant-lost", end.get().code());
     assertTrue(log.await("its work goes on").contains("'g/0'"));
@@ -152,11 +151,10 @@ class ShardWorkerTest {
     client = new Client(settings.timeout(Duration.ofSeconds(2)).build(Map.of()));
     CompletableFuture<Boolean> returns = new CompletableFuture<>();
     CompletableFuture<LockstepException> end =
-        start(
-            shard -> {
-              started.add(shard);
-              returns.join();
-            });
+        start(shard -> {
+          started.add(shard);
+          returns.join();
+        });
     Shard shard = started.take();
 
     client.close();
@@ -175,14 +173,13 @@ class ShardWorkerTest {
   @Test
   void taskThatGetsNoThreadStartsLater() throws Exception {
     CompletableFuture<LockstepException> end =
-        start(
-            shard -> {
-              if (resources.refused.isEmpty()) {
-                resources.noThreads = true;
-              } else {
-                idle(shard);
-              }
-            });
+        start(shard -> {
+          if (resources.refused.isEmpty()) {
+            resources.noThreads = true;
+          } else {
+            idle(shard);
+          }
+        });
     Waits.until(() -> resources.refused.contains("lockstep-shard"));
 
     resources.noThreads = false;
@@ -225,16 +222,15 @@ class ShardWorkerTest {
     giveBack = _ -> Reply.problem(403, "forbidden", "not_applied");
     AtomicInteger runs = new AtomicInteger();
     CompletableFuture<LockstepException> end =
-        start(
-            shard -> {
-              int run = runs.incrementAndGet();
-              if (run > plan.length()) {
-                idle(shard);
-              } else if (plan.charAt(run - 1) != 'r') {
-                now.addAndGet(plan.charAt(run - 1) == 's' ? Duration.ofSeconds(30).toNanos() : 0);
-                throw new IOException("run " + run);
-              }
-            });
+        start(shard -> {
+          int run = runs.incrementAndGet();
+          if (run > plan.length()) {
+            idle(shard);
+          } else if (plan.charAt(run - 1) != 'r') {
+            now.addAndGet(plan.charAt(run - 1) == 's' ? Duration.ofSeconds(30).toNanos() : 0);
+            throw new IOException("run " + run);
+          }
+        });
     List<String> expected =
         Stream.of(reasons.split(";"))
             .map("[{\"shard\":0,\"token\":7,\"reason\":\"java.io.IOException: %s\"}]"::formatted)
@@ -252,11 +248,10 @@ class ShardWorkerTest {
     options = UnaryOperator.identity();
     AtomicInteger runs = new AtomicInteger();
     CompletableFuture<LockstepException> end =
-        start(
-            _ -> {
-              now.addAndGet(Duration.ofMillis(2_500).toNanos());
-              throw runs.incrementAndGet() == 5 ? new IOException("secret") : new Exception();
-            });
+        start(_ -> {
+          now.addAndGet(Duration.ofMillis(2_500).toNanos());
+          throw runs.incrementAndGet() == 5 ? new IOException("secret") : new Exception();
+        });
 
     node.awaitRequest(GIVE_BACK);
 
@@ -276,13 +271,12 @@ class ShardWorkerTest {
         };
     AtomicIntegerArray runs = new AtomicIntegerArray(3);
     CompletableFuture<LockstepException> end =
-        start(
-            shard -> {
-              if (runs.incrementAndGet(shard.number()) <= 4) {
-                throw new IOException();
-              }
-              idle(shard);
-            });
+        start(shard -> {
+          if (runs.incrementAndGet(shard.number()) <= 4) {
+            throw new IOException();
+          }
+          idle(shard);
+        });
     Waits.until(() -> started.size() == 3 && !givenBack().isEmpty());
     assertEquals(1, givenBack().size());
 
@@ -297,15 +291,14 @@ class ShardWorkerTest {
   void failureAfterARequestToStopGivesNothingBack() throws Exception {
     AtomicInteger runs = new AtomicInteger();
     CompletableFuture<LockstepException> end =
-        start(
-            shard -> {
-              if (runs.incrementAndGet() == 3) {
-                ((HeldShard) shard).requestStop(Shard.StopReason.DOUBT);
-              } else if (runs.get() > 4) {
-                idle(shard);
-              }
-              throw new IOException("run " + runs);
-            });
+        start(shard -> {
+          if (runs.incrementAndGet() == 3) {
+            ((HeldShard) shard).requestStop(Shard.StopReason.DOUBT);
+          } else if (runs.get() > 4) {
+            idle(shard);
+          }
+          throw new IOException("run " + runs);
+        });
 
     node.awaitRequest(GIVE_BACK);
 
@@ -387,10 +380,9 @@ class ShardWorkerTest {
         client
             .shards("g", 2_500)
             .listener(listener)
-            .onRetry(
-                reason -> {
-                  throw reason;
-                });
+            .onRetry(reason -> {
+              throw reason;
+            });
     return CompletableFuture.supplyAsync(
         () -> assertThrows(LockstepException.class, () -> options.apply(group).run(task)),
         work -> Threads.daemon("test", work).start());

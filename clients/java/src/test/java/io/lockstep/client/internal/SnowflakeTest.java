@@ -43,10 +43,8 @@ class SnowflakeTest {
       node.settings()
           .timeout(ofSeconds(15))
           .withoutLogging()
-          .clock(
-              () ->
-                  nanos.addAndGet(
-                      Thread.currentThread().getName().startsWith("lockstep-") ? 0 : step))
+          .clock(() ->
+              nanos.addAndGet(Thread.currentThread().getName().startsWith("lockstep-") ? 0 : step))
           .build(Map.of())
           .connect();
 

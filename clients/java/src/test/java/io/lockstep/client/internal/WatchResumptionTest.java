@@ -264,11 +264,10 @@ class WatchResumptionTest {
     Queue<String> parts =
         new ArrayDeque<>(List.of(frames.substring(0, cut), frames.substring(cut)));
     try (SocketNode sockets =
-            new SocketNode(
-                connection -> {
-                  SocketNode.readHead(connection);
-                  SocketNode.write(connection, head);
-                });
+            new SocketNode(connection -> {
+              SocketNode.readHead(connection);
+              SocketNode.write(connection, head);
+            });
         Api api =
             new Api(
                 node.settings().endpoints(List.of("127.0.0.1:" + sockets.port())).build(Map.of()));

@@ -140,12 +140,11 @@ final class LockedMethods
     if (!scheduled.contains(expression)) {
       schedulers.stream()
           .flatMap(scheduler -> scheduler.getScheduledTasks().stream())
-          .forEach(
-              task -> {
-                if (task.getTask() instanceof CronTask cron) {
-                  scheduled.add(cron.getExpression());
-                }
-              });
+          .forEach(task -> {
+            if (task.getTask() instanceof CronTask cron) {
+              scheduled.add(cron.getExpression());
+            }
+          });
     }
     return scheduled.contains(expression);
   }

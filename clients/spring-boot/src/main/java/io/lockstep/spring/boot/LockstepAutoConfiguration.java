@@ -47,13 +47,12 @@ public final class LockstepAutoConfiguration {
   private static String lockPrefix(Environment environment) {
     return Binder.get(environment)
         .bind("lockstep.lock-prefix", String.class)
-        .orElseThrow(
-            () ->
-                InvalidPropertyException.missing(
-                    "lockstep.lock-prefix",
-                    "Give each application its own, such as shop/, so that it shares no lock by"
-                        + " accident. If the application already runs without one, keep its locks"
-                        + " with an empty value: lockstep.lock-prefix="));
+        .orElseThrow(() ->
+            InvalidPropertyException.missing(
+                "lockstep.lock-prefix",
+                "Give each application its own, such as shop/, so that it shares no lock by"
+                    + " accident. If the application already runs without one, keep its locks"
+                    + " with an empty value: lockstep.lock-prefix="));
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -45,14 +45,12 @@ final class InitiatorWaits {
   /** Returns whether an initiator is obtaining the lock of its election on this thread. */
   static boolean isCalledByInitiator() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .limit(FRAMES_MAX)
-                    .anyMatch(
-                        frame ->
-                            frame.getClassName().equals(SELECTOR)
-                                && frame.getMethodName().equals("<init>")));
+        .walk(frames ->
+            frames
+                .limit(FRAMES_MAX)
+                .anyMatch(frame ->
+                    frame.getClassName().equals(SELECTOR)
+                        && frame.getMethodName().equals("<init>")));
   }
 
   /** Begins or continues the wait of a thread. The result is empty if the time is over. */

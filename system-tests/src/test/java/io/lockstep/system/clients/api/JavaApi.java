@@ -143,12 +143,10 @@ final class JavaApi {
   private static Stream<Member> members(Class<?> type) {
     Stream<Member> inheritable =
         withSupertypes(type)
-            .flatMap(
-                owner ->
-                    Stream.<Member>concat(
-                            Stream.of(owner.getDeclaredMethods()),
-                            Stream.of(owner.getDeclaredFields()))
-                        .filter(member -> owner == type || isInherited(member)));
+            .flatMap(owner ->
+                Stream.<Member>concat(
+                        Stream.of(owner.getDeclaredMethods()), Stream.of(owner.getDeclaredFields()))
+                    .filter(member -> owner == type || isInherited(member)));
     return Stream.concat(Stream.of(type.getDeclaredConstructors()), inheritable)
         .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
         .filter(member -> !OBJECT_METHODS.contains(member.getName()));

@@ -210,12 +210,11 @@ class CheckIT {
           response
               .headers()
               .map()
-              .forEach(
-                  (name, values) -> {
-                    if (name.matches("(?i)lockstep-.*")) {
-                      exchange.getResponseHeaders().put(name, values);
-                    }
-                  });
+              .forEach((name, values) -> {
+                if (name.matches("(?i)lockstep-.*")) {
+                  exchange.getResponseHeaders().put(name, values);
+                }
+              });
           exchange.sendResponseHeaders(response.statusCode(), response.body().length);
           exchange.getResponseBody().write(response.body());
         }

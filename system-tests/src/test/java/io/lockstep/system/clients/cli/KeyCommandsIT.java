@@ -134,18 +134,17 @@ class KeyCommandsIT {
             "--if-leader", client.election(name).campaign(Duration.ZERO),
             "--if-permit", client.semaphore(name, 2).tryAcquire().orElseThrow(),
             "--if-claim", client.once(name, Duration.ofHours(1)).tryClaim().orElseThrow());
-    grants.forEach(
-        (option, grant) -> {
-          String guard = option + "=" + name + ":" + grant.token();
-          run("kv", "put", "kc-guarded", option.substring(2), guard).ok();
-          grant.close();
-          run("kv", "put", "kc-guarded", "late", guard).failed(76);
-          run("kv", "delete", "kc-guarded", guard).failed(76);
-          run("kv", "delete", "kc-guarded", "--prefix", guard).failed(76);
-          withInput("{\"then\":[{\"delete\":\"kc-guarded\"}]}", "txn", "-", guard).failed(76);
-          withInput(items("kc-guarded", 1), "kv", "import", "-", guard).failed(76);
-          assertEquals(option.substring(2), run("kv", "get", "kc-guarded").ok());
-        });
+    grants.forEach((option, grant) -> {
+      String guard = option + "=" + name + ":" + grant.token();
+      run("kv", "put", "kc-guarded", option.substring(2), guard).ok();
+      grant.close();
+      run("kv", "put", "kc-guarded", "late", guard).failed(76);
+      run("kv", "delete", "kc-guarded", guard).failed(76);
+      run("kv", "delete", "kc-guarded", "--prefix", guard).failed(76);
+      withInput("{\"then\":[{\"delete\":\"kc-guarded\"}]}", "txn", "-", guard).failed(76);
+      withInput(items("kc-guarded", 1), "kv", "import", "-", guard).failed(76);
+      assertEquals(option.substring(2), run("kv", "get", "kc-guarded").ok());
+    });
     assertTrue(run("kv", "put", "kc-guarded", "x", "--if-lock", ":").failed(2).contains("TOKEN"));
   }
 

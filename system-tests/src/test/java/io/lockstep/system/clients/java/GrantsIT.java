@@ -188,15 +188,14 @@ class GrantsIT {
     Election election = client.election("grants/run").ttl(LONG);
     List<Long> tokens = Collections.synchronizedList(new ArrayList<>());
 
-    election.run(
-        leadership -> {
-          tokens.add(leadership.token());
-          if (tokens.size() == 1) {
-            client.api().call(Request.delete("/v1/leases/" + leadership.leaseId()));
-            assertEquals("grant-lost", code(() -> leadership.proclaim("late")));
-            new CountDownLatch(1).await();
-          }
-        });
+    election.run(leadership -> {
+      tokens.add(leadership.token());
+      if (tokens.size() == 1) {
+        client.api().call(Request.delete("/v1/leases/" + leadership.leaseId()));
+        assertEquals("grant-lost", code(() -> leadership.proclaim("late")));
+        new CountDownLatch(1).await();
+      }
+    });
 
     assertEquals(2, tokens.stream().distinct().count());
     assertEquals(Optional.empty(), election.leader());

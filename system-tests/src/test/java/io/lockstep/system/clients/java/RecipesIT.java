@@ -125,12 +125,8 @@ class RecipesIT {
     Thread.startVirtualThread(second);
     await()
         .atMost(LONG)
-        .until(
-            () ->
-                client
-                    .admin()
-                    .elections("recipes/election")
-                    .anyMatch(info -> info.candidates() == 1));
+        .until(() ->
+            client.admin().elections("recipes/election").anyMatch(info -> info.candidates() == 1));
     try (LeaderObserver late = election.observe()) {
       assertEquals(election.leader(), late.leader());
       assertEquals("b", late.leader().orElseThrow().value());

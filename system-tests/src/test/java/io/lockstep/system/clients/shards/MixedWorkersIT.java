@@ -171,10 +171,9 @@ class MixedWorkersIT {
     assertEquals(List.of(), log.violations());
     Map<Integer, WorkLog.Step> last = log.lastSteps();
     return status.shards().stream()
-        .allMatch(
-            shard -> {
-              WorkLog.Step step = last.get(shard.number());
-              return step != null && step.token() == shard.token() && step.kind().equals("work");
-            });
+        .allMatch(shard -> {
+          WorkLog.Step step = last.get(shard.number());
+          return step != null && step.token() == shard.token() && step.kind().equals("work");
+        });
   }
 }

@@ -51,12 +51,12 @@ class BillingIT {
   /** PostgreSQL refuses to run as root. */
   private static final String SERVER =
       """
-    bin=$(printf '%s\\n' /usr/lib/postgresql/*/bin | tail -n 1) user=()
-    ((EUID != 0)) || user=(--reuid nobody --regid nogroup --clear-groups)
-    chmod 777 .
-    setpriv "${user[@]}" "$bin/initdb" --no-sync --locale C -A trust -U test data
-    exec setpriv "${user[@]}" "$bin/postgres" -D data -h 127.0.0.1 -p "$0" -k ''
-    """;
+      bin=$(printf '%s\\n' /usr/lib/postgresql/*/bin | tail -n 1) user=()
+      ((EUID != 0)) || user=(--reuid nobody --regid nogroup --clear-groups)
+      chmod 777 .
+      setpriv "${user[@]}" "$bin/initdb" --no-sync --locale C -A trust -U test data
+      exec setpriv "${user[@]}" "$bin/postgres" -D data -h 127.0.0.1 -p "$0" -k ''
+      """;
 
   @TempDir Path folder;
 
@@ -119,11 +119,9 @@ class BillingIT {
                   });
             });
     FutureTask<?> cutOff =
-        new FutureTask<>(
-            () ->
-                assertThrows(
-                    IllegalStateException.class,
-                    () -> new Billing(client, silent, TTL).catchUp(day)));
+        new FutureTask<>(() ->
+            assertThrows(
+                IllegalStateException.class, () -> new Billing(client, silent, TTL).catchUp(day)));
     Thread.ofPlatform().daemon().start(cutOff);
     int pid = paused.get();
     try {

@@ -87,12 +87,11 @@ final class Instance implements AutoCloseable {
     return Pattern.compile("(?ms)held at most until (\\S+)$.*?^(\\S+) [^\\n]*Report (\\d+) started")
         .matcher(log())
         .results()
-        .map(
-            match ->
-                new Run(
-                    Long.parseLong(match.group(3)),
-                    Instant.parse(match.group(1)).minus(AT_MOST),
-                    OffsetDateTime.parse(match.group(2)).toInstant()))
+        .map(match ->
+            new Run(
+                Long.parseLong(match.group(3)),
+                Instant.parse(match.group(1)).minus(AT_MOST),
+                OffsetDateTime.parse(match.group(2)).toInstant()))
         .toList();
   }
 

@@ -75,54 +75,49 @@ class JobReportsIT {
 
   @Test
   void failureHasTheTypeOfItsExceptionAndEndsWithTheNextSuccess() {
-    runner.run(
-        context -> {
-          Jobs jobs = context.getBean(Jobs.class);
-          assertThrows(IllegalStateException.class, () -> jobs.call(Jobs::fail));
+    runner.run(context -> {
+      Jobs jobs = context.getBean(Jobs.class);
+      assertThrows(IllegalStateException.class, () -> jobs.call(Jobs::fail));
 
-          assertEquals("failing", job("call").text("state"));
-          assertEquals("IllegalStateException", job("call").get("run").text("result_detail"));
-          assertFalse(job("call").toString().contains("secret"));
-          assertEquals(2, calls(context));
+      assertEquals("failing", job("call").text("state"));
+      assertEquals("IllegalStateException", job("call").get("run").text("result_detail"));
+      assertFalse(job("call").toString().contains("secret"));
+      assertEquals(2, calls(context));
 
-          jobs.call(() -> Thread.currentThread().interrupt());
+      jobs.call(() -> Thread.currentThread().interrupt());
 
-          assertTrue(Thread.interrupted());
-          assertEquals("ok", job("call").text("state"));
-        });
+      assertTrue(Thread.interrupted());
+      assertEquals("ok", job("call").text("state"));
+    });
   }
 
   @Test
   void failureOfAnInnerJobStaysWithItsLockAndKeepsLockAtLeastFor() {
-    runner.run(
-        context -> {
-          Jobs jobs = context.getBean(Jobs.class);
-          jobs.call(() -> assertThrows(IllegalStateException.class, jobs::inner));
-          jobs.inner();
+    runner.run(context -> {
+      Jobs jobs = context.getBean(Jobs.class);
+      jobs.call(() -> assertThrows(IllegalStateException.class, jobs::inner));
+      jobs.inner();
 
-          assertEquals("ok", job("call").text("state"));
-          assertEquals("failing", job("inner").text("state"));
-          assertEquals(1, job("inner").list("runs").size());
-        });
+      assertEquals("ok", job("call").text("state"));
+      assertEquals("failing", job("inner").text("state"));
+      assertEquals(1, job("inner").list("runs").size());
+    });
   }
 
   @Test
   void jobThatHasLostItsLockOrReturnsAFutureReportsNoSuccess() {
-    runner.run(
-        context -> {
-          Jobs jobs = context.getBean(Jobs.class);
-          String target = "/v1/locks/" + prefix + "call";
-          jobs.call(
-              () ->
-                  client
-                      .http()
-                      .call(
-                          ApiRequest.delete(target).query("force", true).query("reason", "test")));
-          assertFalse(jobs.future().isDone());
+    runner.run(context -> {
+      Jobs jobs = context.getBean(Jobs.class);
+      String target = "/v1/locks/" + prefix + "call";
+      jobs.call(() ->
+          client
+              .http()
+              .call(ApiRequest.delete(target).query("force", true).query("reason", "test")));
+      assertFalse(jobs.future().isDone());
 
-          assertEquals("forced", job("call").get("run").text("result"));
-          assertEquals("unknown", job("future").text("state"));
-        });
+      assertEquals("forced", job("call").get("run").text("result"));
+      assertEquals("unknown", job("future").text("state"));
+    });
   }
 
   @ParameterizedTest
@@ -130,33 +125,31 @@ class JobReportsIT {
   void scheduleHasTheValuesOfItsPlaceholdersOrTheDefaultZone(String zone) {
     runner
         .withPropertyValues("job.zone=" + zone)
-        .run(
-            context -> {
-              context.getBean(Jobs.class).report();
+        .run(context -> {
+          context.getBean(Jobs.class).report();
 
-              Json schedule = job("report").get("schedule");
-              assertEquals(LEAP_DAY, schedule.text("cron"));
-              assertEquals(
-                  zone.isEmpty() ? ZoneId.systemDefault().getId() : zone, schedule.text("zone"));
-            });
+          Json schedule = job("report").get("schedule");
+          assertEquals(LEAP_DAY, schedule.text("cron"));
+          assertEquals(
+              zone.isEmpty() ? ZoneId.systemDefault().getId() : zone, schedule.text("zone"));
+        });
   }
 
   @Test
   void jobThatCanOmitDueTimesOrRunAtOthersHasNoSchedule() {
     runner
         .withPropertyValues("job.cron=-")
-        .run(
-            context -> {
-              Jobs jobs = context.getBean(Jobs.class);
-              jobs.report();
-              jobs.twice();
-              jobs.shared();
-              jobs.skipping();
+        .run(context -> {
+          Jobs jobs = context.getBean(Jobs.class);
+          jobs.report();
+          jobs.twice();
+          jobs.shared();
+          jobs.skipping();
 
-              for (String name : List.of("report", "twice", "shared", "skipping")) {
-                assertFalse(job(name).has("schedule"), name);
-              }
-            });
+          for (String name : List.of("report", "twice", "shared", "skipping")) {
+            assertFalse(job(name).has("schedule"), name);
+          }
+        });
   }
 
   @Test
@@ -175,11 +168,10 @@ class JobReportsIT {
 
     runner
         .withPropertyValues("lockstep.job-grace=8d")
-        .run(
-            context -> {
-              String failure = String.valueOf(context.getStartupFailure());
-              assertTrue(failure.contains("lockstep.job-grace is not valid"), failure);
-            });
+        .run(context -> {
+          String failure = String.valueOf(context.getStartupFailure());
+          assertTrue(failure.contains("lockstep.job-grace is not valid"), failure);
+        });
   }
 
   @Test
@@ -212,20 +204,19 @@ class JobReportsIT {
     try {
       runner
           .withPropertyValues("lockstep.endpoints=127.0.0.1:" + proxy.getAddress().getPort())
-          .run(
-              context -> {
-                Jobs jobs = context.getBean(Jobs.class);
+          .run(context -> {
+            Jobs jobs = context.getBean(Jobs.class);
+            jobs.report();
+            jobs.report();
+            assertEquals(2, jobs.reports());
+            assertEquals(1, refusals.get());
+            if (status == 422) {
+              for (int i = 0; i < 100; i++) {
                 jobs.report();
-                jobs.report();
-                assertEquals(2, jobs.reports());
-                assertEquals(1, refusals.get());
-                if (status == 422) {
-                  for (int i = 0; i < 100; i++) {
-                    jobs.report();
-                  }
-                  assertEquals(2, refusals.get());
-                }
-              });
+              }
+              assertEquals(2, refusals.get());
+            }
+          });
     } finally {
       proxy.stop(0);
     }

@@ -70,20 +70,19 @@ class JobZoneIT {
           };
     }
 
-    runner.run(
-        context -> {
-          context.getBean(Job.class).report();
+    runner.run(context -> {
+      context.getBean(Job.class).report();
 
-          Json job = client.http().call(ApiRequest.get("/v1/jobs/" + prefix + "report")).json();
-          ScheduledTask task =
-              context.getBean(ScheduledTaskHolder.class).getScheduledTasks().iterator().next();
-          Duration difference =
-              Duration.between(
-                  OffsetDateTime.parse(job.text("next_due")).toInstant(),
-                  Objects.requireNonNull(task.nextExecution()));
-          assertEquals(zone, job.get("schedule").text("zone"));
-          assertEquals(0, difference.toHours());
-        });
+      Json job = client.http().call(ApiRequest.get("/v1/jobs/" + prefix + "report")).json();
+      ScheduledTask task =
+          context.getBean(ScheduledTaskHolder.class).getScheduledTasks().iterator().next();
+      Duration difference =
+          Duration.between(
+              OffsetDateTime.parse(job.text("next_due")).toInstant(),
+              Objects.requireNonNull(task.nextExecution()));
+      assertEquals(zone, job.get("schedule").text("zone"));
+      assertEquals(0, difference.toHours());
+    });
   }
 
   @Test
@@ -103,13 +102,12 @@ class JobZoneIT {
     runner(node, prefix, "")
         .withBean("taskScheduler", TaskScheduler.class, () -> mock)
         .withBean(Job.class)
-        .run(
-            context -> {
-              context.getBean(Job.class).report();
+        .run(context -> {
+          context.getBean(Job.class).report();
 
-              Json job = client.http().call(ApiRequest.get("/v1/jobs/" + prefix + "report")).json();
-              assertEquals("Asia/Tokyo", job.get("schedule").text("zone"));
-            });
+          Json job = client.http().call(ApiRequest.get("/v1/jobs/" + prefix + "report")).json();
+          assertEquals("Asia/Tokyo", job.get("schedule").text("zone"));
+        });
   }
 
   private static ApplicationContextRunner runner(

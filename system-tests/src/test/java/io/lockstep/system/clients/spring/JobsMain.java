@@ -58,15 +58,14 @@ public final class JobsMain {
 
     var _ = tasks.submit(() -> lock.call(WAIT, grant -> finishLate(client, grant, tasks)));
     var _ =
-        scheduler.submit(
-            () -> {
-              registry.obtain("stop/registry").lock();
-              try {
-                return finishLate(client, registry.grant("stop/registry"), scheduler);
-              } finally {
-                registry.obtain("stop/registry").unlock();
-              }
-            });
+        scheduler.submit(() -> {
+          registry.obtain("stop/registry").lock();
+          try {
+            return finishLate(client, registry.grant("stop/registry"), scheduler);
+          } finally {
+            registry.obtain("stop/registry").unlock();
+          }
+        });
   }
 
   private static long finishLate(Lockstep client, Grant grant, ExecutorService executor)

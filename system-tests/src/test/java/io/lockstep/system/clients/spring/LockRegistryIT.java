@@ -129,12 +129,11 @@ class LockRegistryIT {
     awaitWaiters("interrupt", 0);
 
     FutureTask<Boolean> keepsWaiting =
-        new FutureTask<>(
-            () -> {
-              lock.lock();
-              lock.unlock();
-              return Thread.interrupted();
-            });
+        new FutureTask<>(() -> {
+          lock.lock();
+          lock.unlock();
+          return Thread.interrupted();
+        });
     Thread second = Thread.ofPlatform().start(keepsWaiting);
     awaitWaiters("interrupt", 1);
     second.interrupt();
@@ -293,12 +292,11 @@ class LockRegistryIT {
         new LockRegistryLeaderInitiator(registry, new DefaultCandidate("id", key));
     initiator.setHeartBeatMillis(50);
     initiator.setPublishFailedEvents(true);
-    initiator.setApplicationEventPublisher(
-        event -> {
-          if (event instanceof OnFailedToAcquireMutexEvent) {
-            afterAttempt.accept(initiator);
-          }
-        });
+    initiator.setApplicationEventPublisher(event -> {
+      if (event instanceof OnFailedToAcquireMutexEvent) {
+        afterAttempt.accept(initiator);
+      }
+    });
     initiator.start();
     return initiator;
   }

@@ -88,29 +88,28 @@ class StarterIT {
     runner
         .withPropertyValues(
             "lockstep.owner=web1", "lockstep.lock-prefix=shop/", "lockstep.lock-ttl=1h")
-        .run(
-            context -> {
-              Duration hour = Duration.ofHours(1);
-              LockstepLockRegistry registry = context.getBean(LockstepLockRegistry.class);
-              assertTrue(registry.obtain("order").tryLock());
-              assertTrue(
-                  context
-                      .getBean(LockProvider.class)
-                      .lock(new LockConfiguration(Instant.now(), "mail", hour, hour))
-                      .isPresent());
+        .run(context -> {
+          Duration hour = Duration.ofHours(1);
+          LockstepLockRegistry registry = context.getBean(LockstepLockRegistry.class);
+          assertTrue(registry.obtain("order").tryLock());
+          assertTrue(
+              context
+                  .getBean(LockProvider.class)
+                  .lock(new LockConfiguration(Instant.now(), "mail", hour, hour))
+                  .isPresent());
 
-              assertEquals(hour, registry.grant("order").ttl());
-              assertEquals("web1", Nodes.lock(node, "shop/order").path("owner").asText());
-              assertEquals("web1", Nodes.lock(node, "shop/mail").path("owner").asText());
-              MeterRegistry meters = meters(context);
-              assertEquals(1, meters.get("lockstep.client.grants.held").gauge().value());
-              registry.obtain("order").unlock();
-              assertEquals(0, meters.get("lockstep.client.grants.held").gauge().value());
-              assertEquals(3, meters.get("lockstep.client.calls").functionTimer().count());
-              Health health = context.getBean(HealthIndicator.class).health();
-              assertEquals(Status.UP, health.getStatus());
-              assertEquals("n1", health.getDetails().get("leader"));
-            });
+          assertEquals(hour, registry.grant("order").ttl());
+          assertEquals("web1", Nodes.lock(node, "shop/order").path("owner").asText());
+          assertEquals("web1", Nodes.lock(node, "shop/mail").path("owner").asText());
+          MeterRegistry meters = meters(context);
+          assertEquals(1, meters.get("lockstep.client.grants.held").gauge().value());
+          registry.obtain("order").unlock();
+          assertEquals(0, meters.get("lockstep.client.grants.held").gauge().value());
+          assertEquals(3, meters.get("lockstep.client.calls").functionTimer().count());
+          Health health = context.getBean(HealthIndicator.class).health();
+          assertEquals(Status.UP, health.getStatus());
+          assertEquals("n1", health.getDetails().get("leader"));
+        });
   }
 
   @ParameterizedTest
@@ -119,11 +118,10 @@ class StarterIT {
     withoutProperties
         .withPropertyValues("lockstep.endpoints=" + node.endpoint())
         .withClassLoader(new FilteredClassLoader(absent.getPackageName()))
-        .run(
-            context -> {
-              String failure = String.valueOf(context.getStartupFailure());
-              assertTrue(failure.contains("lockstep.lock-prefix is missing"), failure);
-            });
+        .run(context -> {
+          String failure = String.valueOf(context.getStartupFailure());
+          assertTrue(failure.contains("lockstep.lock-prefix is missing"), failure);
+        });
   }
 
   @Test
@@ -152,17 +150,15 @@ class StarterIT {
     String endpoint = Nodes.unreachable();
     withoutEndpoints
         .withPropertyValues("lockstep.endpoints[0]=" + endpoint, "lockstep.timeout=100ms")
-        .run(
-            context -> {
-              Health health = context.getBean(HealthIndicator.class).health();
+        .run(context -> {
+          Health health = context.getBean(HealthIndicator.class).health();
 
-              assertEquals(Status.DOWN, health.getStatus());
-              assertTrue(health.getDetails().toString().contains(endpoint), health::toString);
-              MeterRegistry meters = meters(context);
-              assertEquals(1, meters.get("lockstep.client.failed.calls").functionCounter().count());
-              assertTrue(
-                  meters.get("lockstep.client.failed.attempts").functionCounter().count() >= 1);
-            });
+          assertEquals(Status.DOWN, health.getStatus());
+          assertTrue(health.getDetails().toString().contains(endpoint), health::toString);
+          MeterRegistry meters = meters(context);
+          assertEquals(1, meters.get("lockstep.client.failed.calls").functionCounter().count());
+          assertTrue(meters.get("lockstep.client.failed.attempts").functionCounter().count() >= 1);
+        });
   }
 
   @Test
@@ -170,15 +166,10 @@ class StarterIT {
     runner
         .withPropertyValues("lockstep.lock-prefix=stop/", "lockstep.lock-ttl=1h")
         .withUserConfiguration(Election.class)
-        .run(
-            context ->
-                until(
-                    "the leadership",
-                    () ->
-                        context
-                            .getBean(LockRegistryLeaderInitiator.class)
-                            .getContext()
-                            .isLeader()));
+        .run(context ->
+            until(
+                "the leadership",
+                () -> context.getBean(LockRegistryLeaderInitiator.class).getContext().isLeader()));
 
     assertEquals("free", Nodes.lock(node, "stop/leader").path("state").asText());
   }
@@ -204,12 +195,10 @@ class StarterIT {
         .withBean("metrics", LockstepMetrics.class, () -> new LockstepMetrics(client))
         .withBean(
             "lockstepHealthIndicator", HealthIndicator.class, () -> () -> Health.unknown().build())
-        .run(
-            context -> {
-              assertEquals(List.of("lockstepHealthIndicator"), beans(context));
-              assertEquals(
-                  Status.UNKNOWN, context.getBean(HealthIndicator.class).health().getStatus());
-            });
+        .run(context -> {
+          assertEquals(List.of("lockstepHealthIndicator"), beans(context));
+          assertEquals(Status.UNKNOWN, context.getBean(HealthIndicator.class).health().getStatus());
+        });
   }
 
   @Test
@@ -226,11 +215,10 @@ class StarterIT {
             base.withPropertyValues("lockstep.auth-token=secret"),
             base.withPropertyValues("lockstep.auth-token-file=" + file),
             base.withBean(LockstepTokenSupplier.class, () -> () -> "secret"))) {
-      withToken.run(
-          context ->
-              assertEquals(
-                  List.of("https://" + other, node.endpoint()),
-                  context.getBean(Lockstep.class).http().settings().endpoints()));
+      withToken.run(context ->
+          assertEquals(
+              List.of("https://" + other, node.endpoint()),
+              context.getBean(Lockstep.class).http().settings().endpoints()));
     }
   }
 
@@ -246,12 +234,11 @@ class StarterIT {
       withFile
           .withBean(LockstepTokenSupplier.class, () -> () -> "valid")
           .run(context -> assertEquals(Status.UP, health(context)));
-      withFile.run(
-          context -> {
-            assertEquals(Status.DOWN, health(context));
-            Files.writeString(file, "valid");
-            assertEquals(Status.UP, health(context));
-          });
+      withFile.run(context -> {
+        assertEquals(Status.DOWN, health(context));
+        Files.writeString(file, "valid");
+        assertEquals(Status.UP, health(context));
+      });
     } finally {
       server.stop(0);
     }
@@ -265,17 +252,16 @@ class StarterIT {
       runner
           .withPropertyValues(
               "lockstep.endpoints=" + guarded.endpoint(), "lockstep.auth-token=" + token)
-          .run(
-              context -> {
-                Health expected = Health.up().withDetail("user", "shop").build();
-                assertEquals(expected, context.getBean(HealthIndicator.class).health());
-                long calls = context.getBean(Lockstep.class).statistics().calls();
-                assertEquals(expected, context.getBean(HealthIndicator.class).health());
-                assertEquals(calls + 1, context.getBean(Lockstep.class).statistics().calls());
+          .run(context -> {
+            Health expected = Health.up().withDetail("user", "shop").build();
+            assertEquals(expected, context.getBean(HealthIndicator.class).health());
+            long calls = context.getBean(Lockstep.class).statistics().calls();
+            assertEquals(expected, context.getBean(HealthIndicator.class).health());
+            assertEquals(calls + 1, context.getBean(Lockstep.class).statistics().calls());
 
-                Nodes.atSocket(guarded, "DELETE /v1/users/shop", "");
-                assertEquals(Status.DOWN, health(context));
-              });
+            Nodes.atSocket(guarded, "DELETE /v1/users/shop", "");
+            assertEquals(Status.DOWN, health(context));
+          });
     }
   }
 
@@ -328,15 +314,14 @@ class StarterIT {
   void wrongSettingFailsTheStartAndNamesThePropertyButNoSecret(String property, String value) {
     runner
         .withPropertyValues("lockstep." + property + "=" + value)
-        .run(
-            context -> {
-              StringBuilder messages = new StringBuilder();
-              for (Throwable e = context.getStartupFailure(); e != null; e = e.getCause()) {
-                messages.append(e.getMessage());
-              }
-              assertTrue(messages.toString().contains("lockstep." + property), messages::toString);
-              assertFalse(messages.toString().contains("secret"), messages::toString);
-            });
+        .run(context -> {
+          StringBuilder messages = new StringBuilder();
+          for (Throwable e = context.getStartupFailure(); e != null; e = e.getCause()) {
+            messages.append(e.getMessage());
+          }
+          assertTrue(messages.toString().contains("lockstep." + property), messages::toString);
+          assertFalse(messages.toString().contains("secret"), messages::toString);
+        });
   }
 
   @Test

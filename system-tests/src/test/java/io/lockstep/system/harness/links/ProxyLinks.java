@@ -53,14 +53,13 @@ public final class ProxyLinks implements Links {
   private int deadPort() throws IOException {
     Socket bound = new Socket();
     bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    closers.add(
-        () -> {
-          try {
-            bound.close();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    closers.add(() -> {
+      try {
+        bound.close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
     return bound.getLocalPort();
   }
 

@@ -31,10 +31,9 @@ class JwtIT {
       cluster.startAll();
       Awaitility.await("the user exists")
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  Curl.administrate(node.data, "PUT", "/v1/users/alice", "{\"roles\":[\"root\"]}")
-                      .matches("(?s).* 20[01]"));
+          .until(() ->
+              Curl.administrate(node.data, "PUT", "/v1/users/alice", "{\"roles\":[\"root\"]}")
+                  .matches("(?s).* 20[01]"));
       String mode = Curl.administrate(node.data, "POST", "/v1/auth", "{\"mode\":\"enforce\"}");
       assertTrue(mode.endsWith(" 200"), mode);
 

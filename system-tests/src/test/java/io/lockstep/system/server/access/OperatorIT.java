@@ -27,10 +27,9 @@ class OperatorIT {
       throws Exception {
     Tools.require("curl", "curl");
     try (LocalCluster cluster = LocalCluster.of(3, directory)) {
-      cluster.nodes.forEach(
-          node ->
-              node.environment("LOCKSTEP_ALLOW_ORIGIN", "http://a.example,https://b.example/")
-                  .argument("--snapshot-entries", "100"));
+      cluster.nodes.forEach(node ->
+          node.environment("LOCKSTEP_ALLOW_ORIGIN", "http://a.example,https://b.example/")
+              .argument("--snapshot-entries", "100"));
       cluster.startAll();
       TestNodeProcess leader = cluster.leader();
       TestNodeProcess follower = cluster.except(leader).getFirst();

@@ -81,9 +81,8 @@ class DivergenceIT {
       }
       Awaitility.await("the leader knows")
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertEquals(1, Figures.of(cluster.leader(), "lockstep_state_members_diverged")));
+          .untilAsserted(() ->
+              assertEquals(1, Figures.of(cluster.leader(), "lockstep_state_members_diverged")));
 
       wrong.kill9();
       assertEquals(71, wrong.start().awaitExit(PATIENCE), wrong::logTail);
@@ -96,15 +95,10 @@ class DivergenceIT {
       LocalCluster cluster, TestNodeProcess wrong, List<TestNodeProcess> right) throws IOException {
     Awaitility.await("it is removed")
         .atMost(PATIENCE)
-        .until(
-            () ->
-                Http.send(
-                            "DELETE",
-                            right.getFirst().uri("/v1/cluster/members/" + wrong.id),
-                            "",
-                            ANSWER)
-                        .status()
-                    == 200);
+        .until(() ->
+            Http.send("DELETE", right.getFirst().uri("/v1/cluster/members/" + wrong.id), "", ANSWER)
+                    .status()
+                == 200);
     TestNodeProcess fresh =
         new TestNodeProcess("n9", wrong.clientPort, wrong.peerPort, cluster.directory)
             .argument("--join", right.getFirst().uri("").toString());
@@ -174,11 +168,10 @@ class DivergenceIT {
   private static Http.Answer awaitNotServing(TestNodeProcess node) {
     Awaitility.await(node.id + " serves no more")
         .atMost(PATIENCE)
-        .until(
-            () ->
-                Http.get(node.uri("/readyz"), ANSWER)
-                    .body()
-                    .contains("\"name\":\"state\",\"ok\":false"));
+        .until(() ->
+            Http.get(node.uri("/readyz"), ANSWER)
+                .body()
+                .contains("\"name\":\"state\",\"ok\":false"));
     Http.Answer red = Http.get(node.uri("/readyz"), ANSWER);
     assertEquals(503, red.status(), red.body());
     return red;

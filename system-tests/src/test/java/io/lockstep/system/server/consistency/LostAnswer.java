@@ -59,11 +59,10 @@ record LostAnswer(String id, String method, String path, String body, List<Strin
     Awaitility.await(id + " takes effect")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              seen.add(Http.get(node.uri("/v1/requests/" + id), PATIENCE));
-              return seen.getLast().status() == 200;
-            });
+        .until(() -> {
+          seen.add(Http.get(node.uri("/v1/requests/" + id), PATIENCE));
+          return seen.getLast().status() == 200;
+        });
     assertEquals("applied", seen.getLast().text("outcome"), seen.getLast()::toString);
     return seen.getLast().number("revision");
   }

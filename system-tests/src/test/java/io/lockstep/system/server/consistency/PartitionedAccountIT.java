@@ -142,11 +142,10 @@ class PartitionedAccountIT {
       List<Http.Answer> answers = new ArrayList<>();
       Awaitility.await("the majority goes on")
           .atMost(30, TimeUnit.SECONDS)
-          .until(
-              () -> {
-                answers.add(withdraw(at, "branch"));
-                return answers.getLast().status() == 200;
-              });
+          .until(() -> {
+            answers.add(withdraw(at, "branch"));
+            return answers.getLast().status() == 200;
+          });
       return answers.getLast();
     }
 
@@ -169,11 +168,10 @@ class PartitionedAccountIT {
     Awaitility.await("another leader")
         .atMost(30, TimeUnit.SECONDS)
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () ->
-                nodes.stream()
-                    .map(node -> Http.get(node.uri("/v1/cluster"), FAILOVER).textOr("leader", ""))
-                    .anyMatch(known -> !known.isEmpty() && !known.equals(leader.id)));
+        .until(() ->
+            nodes.stream()
+                .map(node -> Http.get(node.uri("/v1/cluster"), FAILOVER).textOr("leader", ""))
+                .anyMatch(known -> !known.isEmpty() && !known.equals(leader.id)));
     return Duration.ofNanos(System.nanoTime() - begin);
   }
 

@@ -73,11 +73,10 @@ class PausedLeaderIT {
     assertEquals(200, answer.status(), answer::toString);
     Awaitility.await("all nodes know")
         .atMost(Duration.ofSeconds(20))
-        .until(
-            () ->
-                cluster.nodes.stream()
-                    .map(node -> Http.get(node.uri("/v1/cluster"), PATIENCE).body())
-                    .allMatch(page -> page.contains("\"lease_reads\":" + on)));
+        .until(() ->
+            cluster.nodes.stream()
+                .map(node -> Http.get(node.uri("/v1/cluster"), PATIENCE).body())
+                .allMatch(page -> page.contains("\"lease_reads\":" + on)));
   }
 
   /** Waits until the leader serves lease reads. */
@@ -85,11 +84,10 @@ class PausedLeaderIT {
     long before = Figures.of(leader, LEASE_READS);
     Awaitility.await("reads by the lease")
         .atMost(Duration.ofSeconds(20))
-        .until(
-            () -> {
-              Http.get(leader.uri("/v1/kv/leased/0"), PATIENCE);
-              return Figures.of(leader, LEASE_READS) > before;
-            });
+        .until(() -> {
+          Http.get(leader.uri("/v1/kv/leased/0"), PATIENCE);
+          return Figures.of(leader, LEASE_READS) > before;
+        });
   }
 
   private static void pauseReplaceWake(String key) throws Exception {
@@ -128,15 +126,14 @@ class PausedLeaderIT {
     Awaitility.await("a new leader")
         .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(50))
-        .until(
-            () -> {
-              for (TestNodeProcess node : cluster.except(old)) {
-                String leader =
-                    Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1)).textOr("leader", "");
-                cluster.except(old).stream().filter(n -> n.id.equals(leader)).forEach(found::add);
-              }
-              return !found.isEmpty();
-            });
+        .until(() -> {
+          for (TestNodeProcess node : cluster.except(old)) {
+            String leader =
+                Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1)).textOr("leader", "");
+            cluster.except(old).stream().filter(n -> n.id.equals(leader)).forEach(found::add);
+          }
+          return !found.isEmpty();
+        });
     return found.getFirst();
   }
 }

@@ -150,12 +150,11 @@ class SequenceFailoverIT {
     Awaitility.await("the late one has stood for election")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              roles.add(Http.get(late.uri("/v1/cluster"), PATIENCE).textOr("role", ""));
-              return roles.stream().anyMatch(role -> role.endsWith("candidate"))
-                  && System.nanoTime() - begin > TWO_TIMEOUTS.toNanos();
-            });
+        .until(() -> {
+          roles.add(Http.get(late.uri("/v1/cluster"), PATIENCE).textOr("role", ""));
+          return roles.stream().anyMatch(role -> role.endsWith("candidate"))
+              && System.nanoTime() - begin > TWO_TIMEOUTS.toNanos();
+        });
     for (TestNodeProcess one : rest) {
       rest.stream()
           .filter(other -> other != one)
@@ -210,17 +209,16 @@ class SequenceFailoverIT {
     Awaitility.await("another leader")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              for (TestNodeProcess node : nodes) {
-                leader[0] =
-                    Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(2)).textOr("leader", "");
-                if (!leader[0].isEmpty() && !leader[0].equals(before.id)) {
-                  return true;
-                }
-              }
-              return false;
-            });
+        .until(() -> {
+          for (TestNodeProcess node : nodes) {
+            leader[0] =
+                Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(2)).textOr("leader", "");
+            if (!leader[0].isEmpty() && !leader[0].equals(before.id)) {
+              return true;
+            }
+          }
+          return false;
+        });
     return leader[0];
   }
 

@@ -28,11 +28,10 @@ class HangupIT {
   private static TestNodeProcess start(LocalCluster cluster, UnaryOperator<List<String>> wrapper)
       throws IOException {
     TestNodeProcess node = cluster.nodes.getFirst();
-    node.release(
-        arguments -> {
-          ProcessBuilder launcher = Launcher.command(arguments);
-          return launcher.command(wrapper.apply(launcher.command()));
-        });
+    node.release(arguments -> {
+      ProcessBuilder launcher = Launcher.command(arguments);
+      return launcher.command(wrapper.apply(launcher.command()));
+    });
     node.start().awaitReady(PATIENCE);
     return node;
   }

@@ -63,11 +63,10 @@ class StartIT {
       }
       Awaitility.await("the members that are missing")
           .atMost(LONG)
-          .until(
-              () ->
-                  Http.get(first.uri("/readyz"), PATIENCE)
-                      .body()
-                      .contains("no leader is known; no connection to n2, n3"));
+          .until(() ->
+              Http.get(first.uri("/readyz"), PATIENCE)
+                  .body()
+                  .contains("no leader is known; no connection to n2, n3"));
 
       first.signal("TERM");
       first.awaitExit(PATIENCE);

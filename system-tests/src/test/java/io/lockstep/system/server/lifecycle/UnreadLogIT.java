@@ -60,12 +60,11 @@ class UnreadLogIT {
     AtomicInteger left = new AtomicInteger(count);
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < 8; i++) {
-        clients.execute(
-            () -> {
-              while (left.getAndDecrement() > 0) {
-                assertEquals(409, Http.send("DELETE", force, "", PATIENCE).status());
-              }
-            });
+        clients.execute(() -> {
+          while (left.getAndDecrement() > 0) {
+            assertEquals(409, Http.send("DELETE", force, "", PATIENCE).status());
+          }
+        });
       }
     }
   }

@@ -69,11 +69,10 @@ final class ElectedController {
     SortedMap<Integer, String> moves = moves(assigned(node), workers);
     if (!moves.isEmpty()) {
       StringBuilder steps = new StringBuilder();
-      moves.forEach(
-          (job, owner) ->
-              steps
-                  .append(steps.isEmpty() ? "" : ",")
-                  .append("{\"put\":\"" + ASSIGNED + job + "\",\"value\":\"" + owner + "\"}"));
+      moves.forEach((job, owner) ->
+          steps
+              .append(steps.isEmpty() ? "" : ",")
+              .append("{\"put\":\"" + ASSIGNED + job + "\",\"value\":\"" + owner + "\"}"));
       Http.Answer done =
           Http.send(
               "POST", node.uri("/v1/txn"), "{\"then\":[" + steps + "]}", PATIENCE, holder.guard());

@@ -113,9 +113,8 @@ class ElectedControllerIT {
             .revision();
     assignments
         .orphans()
-        .forEach(
-            (revision, count) ->
-                assertEquals(revision == end ? 20 : 0, count, "without an owner at " + revision));
+        .forEach((revision, count) ->
+            assertEquals(revision == end ? 20 : 0, count, "without an owner at " + revision));
   }
 
   private static boolean reportsExpiryOf(String worker, Frame frame) {
@@ -229,11 +228,10 @@ class ElectedControllerIT {
       List<String> names = new ArrayList<>();
       Awaitility.await("job " + job + " is served")
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                names.add(ask(job));
-                return !names.getLast().isEmpty();
-              });
+          .until(() -> {
+            names.add(ask(job));
+            return !names.getLast().isEmpty();
+          });
       return names.getLast();
     }
 

@@ -151,10 +151,9 @@ class LeaseFailoverIT {
     long fell = System.nanoTime();
     Awaitility.await("its lease has been renewed for longer than it would have lasted")
         .atMost(PATIENCE)
-        .until(
-            () ->
-                owner.holder.renewalSentAt() - fell
-                    > TimeUnit.MILLISECONDS.toNanos(owner.holder.ttlMillis));
+        .until(() ->
+            owner.holder.renewalSentAt() - fell
+                > TimeUnit.MILLISECONDS.toNanos(owner.holder.ttlMillis));
     owner.assertHolds(cluster.leader());
     stays.end();
     whoStaysWithOneServerLosesAll(cluster.leader(), faithful);
@@ -230,17 +229,16 @@ class LeaseFailoverIT {
     Awaitility.await("somebody serves")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              for (TestNodeProcess node : cluster.nodes) {
-                answers.add(
-                    Http.get(node.uri("/v1/leases/" + owner.holder.lease), Duration.ofSeconds(1)));
-                if (answers.getLast().status() == 200) {
-                  return true;
-                }
-              }
-              return false;
-            });
+        .until(() -> {
+          for (TestNodeProcess node : cluster.nodes) {
+            answers.add(
+                Http.get(node.uri("/v1/leases/" + owner.holder.lease), Duration.ofSeconds(1)));
+            if (answers.getLast().status() == 200) {
+              return true;
+            }
+          }
+          return false;
+        });
     return answers.getLast().number("expires_in_ms");
   }
 

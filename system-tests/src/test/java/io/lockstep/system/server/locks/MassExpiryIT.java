@@ -68,10 +68,8 @@ class MassExpiryIT {
       leases.add(lease);
       String puts =
           IntStream.range(0, KEYS_PER_LEASE)
-              .mapToObj(
-                  key ->
-                      "{\"put\":\"%1$s/%2$d\",\"value\":\"\",\"lease\":\"%1$s\"}"
-                          .formatted(lease, key))
+              .mapToObj(key ->
+                  "{\"put\":\"%1$s/%2$d\",\"value\":\"\",\"lease\":\"%1$s\"}".formatted(lease, key))
               .collect(Collectors.joining(","));
       assertEquals(200, send(node, "/v1/txn", "{\"then\":[" + puts + "]}"));
       String ids = "{\"ids\":[\"" + String.join("\",\"", leases) + "\"]}";

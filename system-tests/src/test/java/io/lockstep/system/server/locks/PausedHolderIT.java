@@ -201,11 +201,10 @@ class PausedHolderIT {
     Awaitility.await("another leader")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(50))
-        .until(
-            () -> {
-              String leader =
-                  Http.get(nodes.getFirst().uri("/v1/cluster"), PATIENCE).textOr("leader", "");
-              return !leader.isEmpty() && !leader.equals(old.id);
-            });
+        .until(() -> {
+          String leader =
+              Http.get(nodes.getFirst().uri("/v1/cluster"), PATIENCE).textOr("leader", "");
+          return !leader.isEmpty() && !leader.equals(old.id);
+        });
   }
 }

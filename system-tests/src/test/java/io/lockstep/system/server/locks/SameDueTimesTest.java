@@ -167,10 +167,9 @@ class SameDueTimesTest {
           ELAPSE
               .matcher(text)
               .results()
-              .map(
-                  found ->
-                      LocalDateTime.parse(found.group(1) + "T" + found.group(2))
-                          .toInstant(ZoneOffset.UTC))
+              .map(found ->
+                  LocalDateTime.parse(found.group(1) + "T" + found.group(2))
+                      .toInstant(ZoneOffset.UTC))
               .toList();
       assertEquals(COUNT, expected.size(), text);
       assertEquals(
@@ -183,12 +182,11 @@ class SameDueTimesTest {
   private static List<Instant> withoutChanges(List<Instant> times, Case one) {
     Duration margin = Duration.ofHours(2);
     return times.stream()
-        .filter(
-            time -> {
-              ZoneOffsetTransition change =
-                  one.zone().getRules().nextTransition(time.minus(margin).minusSeconds(1));
-              return change.getInstant().isAfter(time.plus(margin));
-            })
+        .filter(time -> {
+          ZoneOffsetTransition change =
+              one.zone().getRules().nextTransition(time.minus(margin).minusSeconds(1));
+          return change.getInstant().isAfter(time.plus(margin));
+        })
         .toList();
   }
 

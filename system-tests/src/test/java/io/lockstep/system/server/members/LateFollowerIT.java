@@ -74,11 +74,10 @@ class LateFollowerIT {
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
     cluster = FaultyCluster.of(3, directory, 13);
-    cluster.prepareEach(
-        node ->
-            node.argument("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES))
-                .argument("--segment-mib", Integer.toString(SEGMENT_MEBIBYTES))
-                .argument("--quota-mib", Integer.toString(QUOTA_MEBIBYTES)));
+    cluster.prepareEach(node ->
+        node.argument("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES))
+            .argument("--segment-mib", Integer.toString(SEGMENT_MEBIBYTES))
+            .argument("--quota-mib", Integer.toString(QUOTA_MEBIBYTES)));
     cluster.start();
     write(KEPT_ENTRIES);
     writeUntilCompacted(cluster.nodes, 0);

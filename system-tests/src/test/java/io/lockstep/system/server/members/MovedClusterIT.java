@@ -85,11 +85,10 @@ class MovedClusterIT {
   private static void awaitAddresses(TestNodeProcess node) {
     Awaitility.await()
         .atMost(START)
-        .untilAsserted(
-            () -> {
-              String page = Http.get(node.uri("/v1/cluster"), ANSWER).body();
-              assertTrue(page.contains("127.0.5.2:"), page);
-              assertTrue(!page.contains("127.0.0.1:"), page);
-            });
+        .untilAsserted(() -> {
+          String page = Http.get(node.uri("/v1/cluster"), ANSWER).body();
+          assertTrue(page.contains("127.0.5.2:"), page);
+          assertTrue(!page.contains("127.0.0.1:"), page);
+        });
   }
 }

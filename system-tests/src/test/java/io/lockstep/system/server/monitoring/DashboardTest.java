@@ -54,16 +54,15 @@ class DashboardTest {
         Awaitility.await()
             .atMost(Duration.ofMinutes(2))
             .pollInterval(Duration.ofMillis(250))
-            .untilAsserted(
-                () -> {
-                  node.send(HttpMethod.PUT, "/v1/kv/app/color", "blue");
-                  node.send(HttpMethod.PUT, "/v1/quotas/prefixes/app/", "{\"keys\":1}");
-                  node.send(HttpMethod.PUT, "/v1/kv/app/refused", "red");
-                  node.watchTree();
-                  node.send(HttpMethod.POST, "/v1/locks/l:acquire", "{\"ttl\":\"1s\"}");
-                  Json labels = query(variable.group(1)).getFirst().get("metric");
-                  targets.forEach(target -> check(target, labels.text(variable.group(2))));
-                });
+            .untilAsserted(() -> {
+              node.send(HttpMethod.PUT, "/v1/kv/app/color", "blue");
+              node.send(HttpMethod.PUT, "/v1/quotas/prefixes/app/", "{\"keys\":1}");
+              node.send(HttpMethod.PUT, "/v1/kv/app/refused", "red");
+              node.watchTree();
+              node.send(HttpMethod.POST, "/v1/locks/l:acquire", "{\"ttl\":\"1s\"}");
+              Json labels = query(variable.group(1)).getFirst().get("metric");
+              targets.forEach(target -> check(target, labels.text(variable.group(2))));
+            });
       } finally {
         prometheus.destroyForcibly().waitFor();
       }

@@ -20,18 +20,16 @@ class HistoryMetricTest {
     try (MonitoredNode node = new MonitoredNode(directory)) {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  node.send(HttpMethod.POST, "/v1/cluster/limits", "{\"quota_bytes\":4000000}")
-                      .contains("\"quota_bytes\":4000000"));
+          .until(() ->
+              node.send(HttpMethod.POST, "/v1/cluster/limits", "{\"quota_bytes\":4000000}")
+                  .contains("\"quota_bytes\":4000000"));
       assertEquals(0, shortfall(node));
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                node.send(HttpMethod.PUT, "/v1/kv/large", "x".repeat(400_000));
-                return shortfall(node) > 3_000;
-              });
+          .until(() -> {
+            node.send(HttpMethod.PUT, "/v1/kv/large", "x".repeat(400_000));
+            return shortfall(node) > 3_000;
+          });
     }
   }
 

@@ -23,10 +23,8 @@ class TreeMetricsTest {
     try (MonitoredNode node = new MonitoredNode(directory)) {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  node.send(HttpMethod.GET, "/v1/cluster", "")
-                      .contains("\"level\":" + Level.NEWEST));
+          .until(() ->
+              node.send(HttpMethod.GET, "/v1/cluster", "").contains("\"level\":" + Level.NEWEST));
       assertEquals(0, node.scrape().value("lockstep_tree_sessions"));
 
       node.watchTree();

@@ -159,11 +159,10 @@ final class CheckedCluster implements AutoCloseable {
     Awaitility.await("the end of each long turn")
         .pollInSameThread()
         .atMost(Duration.ofMillis(ANSWER_MILLIS))
-        .until(
-            () -> {
-              begin(activity);
-              return logs.stream().noneMatch(LongTurns::isRunning);
-            });
+        .until(() -> {
+          begin(activity);
+          return logs.stream().noneMatch(LongTurns::isRunning);
+        });
     longest
         .values()
         .forEach(turn -> System.out.println("Longest in " + requests + " requests: " + turn));

@@ -133,13 +133,12 @@ class ClientConnectionsIT {
     AtomicBoolean enough = new AtomicBoolean();
     try (var threads = Executors.newSingleThreadExecutor()) {
       Future<?> reader =
-          threads.submit(
-              () -> {
-                while (!enough.get()) {
-                  assertEquals(404, Http.get(node.uri("/v1/kv/small"), PATIENCE).status());
-                  small.incrementAndGet();
-                }
-              });
+          threads.submit(() -> {
+            while (!enough.get()) {
+              assertEquals(404, Http.get(node.uri("/v1/kv/small"), PATIENCE).status());
+              small.incrementAndGet();
+            }
+          });
       try {
         Awaitility.await("many small reads during one long one")
             .atMost(PATIENCE)
@@ -169,16 +168,15 @@ class ClientConnectionsIT {
     try (Socket idle = new Socket(InetAddress.getLoopbackAddress(), member.clientPort)) {
       Awaitility.await("all are probed")
           .atMost(Duration.ofSeconds(20))
-          .untilAsserted(
-              () -> {
-                List<String[]> open = connectionsOf(member);
-                assertTrue(
-                    open.stream().anyMatch(of -> hex(of[4]) == idle.getLocalPort()), "the client");
-                assertTrue(open.size() >= 5, "and a connection from and to each peer");
-                for (String[] connection : open) {
-                  assertTrue(probed(connection), String.join(" ", connection));
-                }
-              });
+          .untilAsserted(() -> {
+            List<String[]> open = connectionsOf(member);
+            assertTrue(
+                open.stream().anyMatch(of -> hex(of[4]) == idle.getLocalPort()), "the client");
+            assertTrue(open.size() >= 5, "and a connection from and to each peer");
+            for (String[] connection : open) {
+              assertTrue(probed(connection), String.join(" ", connection));
+            }
+          });
     }
   }
 

@@ -91,20 +91,17 @@ class CrowdedNodeIT {
       }
       Awaitility.await("all are behind")
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  Figures.of(node, "lockstep_http_unsent_bytes") - before
-                      > slow.size() * (200L << 10));
+          .until(() ->
+              Figures.of(node, "lockstep_http_unsent_bytes") - before > slow.size() * (200L << 10));
       long read = Figures.of(node, "lockstep_state_revision");
       limitHistory();
       String value = "v".repeat(VALUE_BYTES);
       Awaitility.await("the history forgets the state that they read")
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                put("other", value);
-                return Figures.of(node, "lockstep_state_compacted_revision") > read;
-              });
+          .until(() -> {
+            put("other", value);
+            return Figures.of(node, "lockstep_state_compacted_revision") > read;
+          });
       // The periodic task that sends progress events also checks for lagging clients.
       try (Socket watch = ask("/v1/watch/none")) {
         BufferedReader marks = lines(watch);

@@ -49,15 +49,14 @@ final class FullState {
     this.leader = leader;
     String permissions =
         Stream.of(ObjectKind.values())
-            .map(
-                kind ->
-                    "{\"on\":\"%s\",\"may\":[%s]}"
-                        .formatted(
-                            kind.text(),
-                            switch (kind) {
-                              case LEASE -> "\"read\",\"write\"";
-                              default -> "\"read\",\"write\",\"admin\"";
-                            }))
+            .map(kind ->
+                "{\"on\":\"%s\",\"may\":[%s]}"
+                    .formatted(
+                        kind.text(),
+                        switch (kind) {
+                          case LEASE -> "\"read\",\"write\"";
+                          default -> "\"read\",\"write\",\"admin\"";
+                        }))
             .collect(joining(","));
     administrate("PUT", "/v1/roles/tester", "{\"permissions\":[" + permissions + "]}");
     administrate("PUT", "/v1/users/tester", "{\"roles\":[\"tester\"]}");
@@ -222,10 +221,9 @@ final class FullState {
         .valueStream()
         .filter(shard -> shard.get("state").asText().equals(state))
         .limit(1_000)
-        .map(
-            shard ->
-                "{\"shard\":%s,\"token\":%s%s}"
-                    .formatted(shard.get("shard"), shard.get("token"), fields))
+        .map(shard ->
+            "{\"shard\":%s,\"token\":%s%s}"
+                .formatted(shard.get("shard"), shard.get("token"), fields))
         .collect(joining(","));
   }
 

@@ -77,12 +77,11 @@ final class GrpcStreams implements AutoCloseable {
       HttpClient client, TestNodeProcess node, String token, String method) {
     return client
         .request(HttpMethod.POST, node.clientPort, "127.0.0.1", method)
-        .map(
-            call ->
-                call.putHeader("content-type", "application/grpc")
-                    .putHeader("token", token)
-                    .putHeader("request-timeout", "60s")
-                    .exceptionHandler(_ -> {}));
+        .map(call ->
+            call.putHeader("content-type", "application/grpc")
+                .putHeader("token", token)
+                .putHeader("request-timeout", "60s")
+                .exceptionHandler(_ -> {}));
   }
 
   /** Reads a unary response to its end, and a stream for a moment. */

@@ -48,18 +48,16 @@ class LargestRequestsIT {
       pairs.copyDataOf(extremes);
       List<Callable<Void>> parts = new ArrayList<>();
       if (isSelected("part", "extremes")) {
-        parts.add(
-            () -> {
-              new ExtremeRequests(extremes, state).sendAll(bases);
-              return null;
-            });
+        parts.add(() -> {
+          new ExtremeRequests(extremes, state).sendAll(bases);
+          return null;
+        });
       }
       if (isSelected("part", "pairs")) {
-        parts.add(
-            () -> {
-              new RequestPairs(pairs, state).sendAll(bases, shapes);
-              return null;
-            });
+        parts.add(() -> {
+          new RequestPairs(pairs, state).sendAll(bases, shapes);
+          return null;
+        });
       }
       assertFalse(parts.isEmpty(), "largest.part selects no part");
       assertAll(threads.invokeAll(parts).stream().map(part -> part::get));

@@ -63,11 +63,10 @@ final class LargestTreeRoutes {
   }
 
   void sendNodeOf(int bytes) throws IOException {
-    change(
-        session -> {
-          session.require(Request.create("/huge", CreateMode.PERSISTENT));
-          session.require(LargestTreeRequests.writeOfLength("/huge", bytes - 1));
-        });
+    change(session -> {
+      session.require(Request.create("/huge", CreateMode.PERSISTENT));
+      session.require(LargestTreeRequests.writeOfLength("/huge", bytes - 1));
+    });
     send(
         "PUT",
         "nodes/huge",
@@ -80,15 +79,14 @@ final class LargestTreeRoutes {
   /** The preview takes more than one batch of paths, and the revert several steps. */
   private void manyChildren() throws IOException {
     long good =
-        change(
-            session -> {
-              session.require(Request.create("/many", CreateMode.PERSISTENT));
-              write(
-                  session,
-                  CHILDREN,
-                  STEPS_OF_A_BATCH,
-                  i -> Request.create(child(i), CreateMode.PERSISTENT));
-            });
+        change(session -> {
+          session.require(Request.create("/many", CreateMode.PERSISTENT));
+          write(
+              session,
+              CHILDREN,
+              STEPS_OF_A_BATCH,
+              i -> Request.create(child(i), CreateMode.PERSISTENT));
+        });
     view("/many", CHILDREN + 1);
     change(session -> write(session, DELETED, STEPS_OF_A_BATCH, i -> Request.delete(child(i))));
     revert("/many", good, DELETED);
@@ -98,13 +96,9 @@ final class LargestTreeRoutes {
     String top = "/" + "d".repeat(31);
     int depth = PATH_BYTES_MAX / top.length();
     long good =
-        change(
-            session ->
-                write(
-                    session,
-                    depth,
-                    50,
-                    i -> Request.create(top.repeat(i + 1), CreateMode.PERSISTENT)));
+        change(session ->
+            write(
+                session, depth, 50, i -> Request.create(top.repeat(i + 1), CreateMode.PERSISTENT)));
     view(top, depth);
     view(top.repeat(depth), 1);
     change(session -> write(session, depth, 50, i -> Request.delete(top.repeat(depth - i))));
@@ -121,16 +115,15 @@ final class LargestTreeRoutes {
     acl.add(new ACL(Perms.CREATE | Perms.DELETE | Perms.WRITE, Ids.ANYONE_ID_UNSAFE));
     acl.set(0, new ACL(Perms.READ, new Id("ip", "127.0.0.1")));
     long good =
-        change(
-            session -> {
-              session.require(Request.create("/large", CreateMode.PERSISTENT, new byte[0], acl));
-              for (int i = 0; i < LARGE_NODES; i++) {
-                String path = "/large/" + i;
-                session.require(Request.create(path, CreateMode.PERSISTENT, new byte[0], acl));
-                session.require(
-                    LargestTreeRequests.writeOfLength(path, LargestTreeRequests.FRAME_BYTES_MAX));
-              }
-            });
+        change(session -> {
+          session.require(Request.create("/large", CreateMode.PERSISTENT, new byte[0], acl));
+          for (int i = 0; i < LARGE_NODES; i++) {
+            String path = "/large/" + i;
+            session.require(Request.create(path, CreateMode.PERSISTENT, new byte[0], acl));
+            session.require(
+                LargestTreeRequests.writeOfLength(path, LargestTreeRequests.FRAME_BYTES_MAX));
+          }
+        });
     view("/large/0", 1);
     change(session -> write(session, LARGE_NODES, 1, i -> Request.delete("/large/" + i)));
     view("/large", 1);
@@ -140,16 +133,15 @@ final class LargestTreeRoutes {
 
   /** The session gets no pings, so only a few requests may follow its last write. */
   private void mostEphemerals() throws IOException {
-    change(
-        session -> {
-          session.require(Request.create("/e", CreateMode.PERSISTENT));
-          Request create = Request.create("/e/", CreateMode.EPHEMERAL_SEQUENTIAL);
-          write(session, EPHEMERALS_MAX, STEPS_OF_A_BATCH, _ -> create);
-          String route = "sessions/0x" + Long.toHexString(session.id());
-          assertEquals(EPHEMERALS_MAX, get("holders/e?limit=" + PAGE).get("count").asInt());
-          assertEquals(PAGE, get(route + "?limit=" + PAGE).get("ephemerals").size());
-          assertEquals(EPHEMERALS_MAX, send("DELETE", route, "").get("ephemeral_count").asInt());
-        });
+    change(session -> {
+      session.require(Request.create("/e", CreateMode.PERSISTENT));
+      Request create = Request.create("/e/", CreateMode.EPHEMERAL_SEQUENTIAL);
+      write(session, EPHEMERALS_MAX, STEPS_OF_A_BATCH, _ -> create);
+      String route = "sessions/0x" + Long.toHexString(session.id());
+      assertEquals(EPHEMERALS_MAX, get("holders/e?limit=" + PAGE).get("count").asInt());
+      assertEquals(PAGE, get(route + "?limit=" + PAGE).get("ephemerals").size());
+      assertEquals(EPHEMERALS_MAX, send("DELETE", route, "").get("ephemeral_count").asInt());
+    });
   }
 
   private void largestImport() throws IOException {

@@ -95,14 +95,13 @@ final class SocketClient implements AutoCloseable {
     socket.setSoTimeout(timeoutMillis);
     assertEquals("HTTP/1.1 200 OK", line());
     socket.setSoTimeout(0);
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            in.transferTo(OutputStream.nullOutputStream());
-          } catch (IOException closed) {
-            // The test closes the connection when it no longer needs the stream.
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        in.transferTo(OutputStream.nullOutputStream());
+      } catch (IOException closed) {
+        // The test closes the connection when it no longer needs the stream.
+      }
+    });
   }
 
   private Response stream(int status) throws IOException {

@@ -47,10 +47,9 @@ class StallIT {
           .until(() -> Curl.administrate(node.data, "POST", "/v1/auth", OBSERVE).endsWith(" 200"));
       Awaitility.await("the report of the read")
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  Http.get(node.uri("/v1/kv/large"), PATIENCE).status() == 200
-                      && REPORT.matcher(node.logText()).find());
+          .until(() ->
+              Http.get(node.uri("/v1/kv/large"), PATIENCE).status() == 200
+                  && REPORT.matcher(node.logText()).find());
 
       Scrape metrics = Figures.scrape(node);
       assertTrue(metrics.value("lockstep_thread_stalls_total{thread=\"clients\"}") >= 1);

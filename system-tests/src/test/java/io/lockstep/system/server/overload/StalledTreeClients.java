@@ -86,11 +86,10 @@ final class StalledTreeClients {
     for (int i = 0; i < HALF_SENT_FRAMES; i++) {
       RawSession session = openStalled();
       var _ =
-          threads.submit(
-              () -> {
-                session.sendBytes(start);
-                return null;
-              });
+          threads.submit(() -> {
+            session.sendBytes(start);
+            return null;
+          });
       healthy.require(Request.setData("/", null, Request.ANY_VERSION));
     }
   }

@@ -107,11 +107,10 @@ class FullDiskIT {
     Awaitility.await(follower.id + " takes nothing more")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              Kv.at(cluster.leader()).write("large/" + number[0]++ % 20, LARGE);
-              return DiskFaults.room(follower) == NO_ROOM;
-            });
+        .until(() -> {
+          Kv.at(cluster.leader()).write("large/" + number[0]++ % 20, LARGE);
+          return DiskFaults.room(follower) == NO_ROOM;
+        });
     long stopped = Figures.of(follower, "lockstep_raft_flushed_index");
     long revision = 0;
     for (int i = 0; i < 20; i++) {
@@ -134,13 +133,12 @@ class FullDiskIT {
     Awaitility.await("another one leads")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              Http.Answer answer = Kv.at(full).put("large/" + number[0]++ % 20, LARGE);
-              boolean written = answer.status() == 200 || answer.status() == 201;
-              assertTrue(written || !answer.text("outcome").isEmpty(), answer::toString);
-              return !cluster.leader().id.equals(full.id);
-            });
+        .until(() -> {
+          Http.Answer answer = Kv.at(full).put("large/" + number[0]++ % 20, LARGE);
+          boolean written = answer.status() == 200 || answer.status() == 201;
+          assertTrue(written || !answer.text("outcome").isEmpty(), answer::toString);
+          return !cluster.leader().id.equals(full.id);
+        });
     TestNodeProcess next = cluster.leader();
     assertNotEquals(full.id, next.id);
     for (int i = 0; i < 20; i++) {

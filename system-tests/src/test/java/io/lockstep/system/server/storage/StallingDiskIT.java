@@ -61,13 +61,12 @@ class StallingDiskIT {
       Awaitility.await("leaders change")
           .atMost(Duration.ofMinutes(2))
           .pollInterval(Duration.ofSeconds(1))
-          .until(
-              () -> {
-                // Most leaders step down when a follower gets ahead. Force a transfer in case this
-                // one does not.
-                Http.send("POST", cluster.leader().uri(TRANSFER), "", Duration.ofSeconds(10));
-                return leaderChanges(cluster) >= before + 3L * cluster.nodes.size();
-              });
+          .until(() -> {
+            // Most leaders step down when a follower gets ahead. Force a transfer in case this
+            // one does not.
+            Http.send("POST", cluster.leader().uri(TRANSFER), "", Duration.ofSeconds(10));
+            return leaderChanges(cluster) >= before + 3L * cluster.nodes.size();
+          });
       assertEquals(List.of(), writes.stop(), cluster.local::logs);
     } finally {
       for (Fault fault : faults) {
