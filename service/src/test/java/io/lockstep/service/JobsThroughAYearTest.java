@@ -40,7 +40,7 @@ class JobsThroughAYearTest {
   private static final long[] SKEW_MILLIS = {-2, 400, 25_000};
 
   /** The timers of the hosts know nothing of the expression. */
-  private record Case(String cron, int dueTimes, Predicate<ZonedDateTime> timer) {}
+  record Case(String cron, int dueTimes, Predicate<ZonedDateTime> timer) {}
 
   private final CoordinatorFixture node = new CoordinatorFixture();
 

@@ -32,7 +32,8 @@ public record Figure(double value, String details) {
 
   /** The median of one or more figures, with the details of the figure at or just below it. */
   public static Figure median(List<Figure> figures) {
-    List<Figure> sorted = figures.stream().sorted(Comparator.comparing(Figure::value)).toList();
+    List<Figure> sorted =
+        figures.stream().sorted(Comparator.comparingDouble(Figure::value)).toList();
     Figure lower = sorted.get((sorted.size() - 1) / 2);
     Figure upper = sorted.get(sorted.size() / 2);
     return new Figure((lower.value() + upper.value()) / 2, lower.details());

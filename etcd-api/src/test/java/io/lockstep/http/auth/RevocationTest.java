@@ -57,7 +57,7 @@ class RevocationTest {
   private final String client = "Authorization: Bearer " + token.text();
   private String administrator;
 
-  private enum Loss {
+  enum Loss {
     USER_DELETED(401, "unauthenticated"),
     TOKEN_REVOKED(401, "unauthenticated"),
     TOKEN_EXPIRED(401, "unauthenticated"),

@@ -158,7 +158,7 @@ public final class RequestMemory {
    */
   boolean sweep(Exchange exchange) {
     Reservation held = reservations.get(exchange);
-    if (held == null || held.budget() != requestBytes) {
+    if (held == null || !held.budget().equals(requestBytes)) {
       return false;
     }
     if (exchange.isOver() || exchange.channel().isHeadWritten()) {

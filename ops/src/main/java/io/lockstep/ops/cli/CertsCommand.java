@@ -58,7 +58,7 @@ public final class CertsCommand implements Callable<Integer> {
   }
 
   /** Base class of the subcommands. Converts their exceptions into usage or startup errors. */
-  private abstract static class CreateCommand implements Callable<Integer> {
+  abstract static class CreateCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
     @Override

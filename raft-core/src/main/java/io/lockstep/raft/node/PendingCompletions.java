@@ -3,6 +3,7 @@ package io.lockstep.raft.node;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.Outcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +120,7 @@ final class PendingCompletions<R> {
     for (int i = 0; i < count; i++) {
       waiting.add(committed.take(first + i));
     }
-    return waiting;
+    return Collections.unmodifiableList(waiting);
   }
 
   /**

@@ -143,14 +143,14 @@ class FirstStartModelTest {
     List<List<Integer>> all = new ArrayList<>();
     for (Integer first : of) {
       List<Integer> rest = new ArrayList<>(of);
-      rest.remove(first);
+      rest.remove(/* element */ first);
       for (List<Integer> tail : permutations(rest)) {
         List<Integer> one = new ArrayList<>(List.of(first));
         one.addAll(tail);
         all.add(one);
       }
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private static final class Cluster {
