@@ -99,7 +99,7 @@ class GeneratedClientsIT {
     shell.run(
         """
         cp "$SOURCES/scenario.ts" .
-        node_modules/.bin/tsc --strict --skipLibCheck --target es2022 --module node16 --types node scenario.ts
+        node_modules/.bin/tsc --strict --skipLibCheck --module nodenext --types node scenario.ts
         """);
     assertScenario(shell, "node scenario.js", "typescript");
   }
