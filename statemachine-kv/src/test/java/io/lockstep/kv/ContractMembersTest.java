@@ -56,7 +56,7 @@ class ContractMembersTest {
             change.change() + " " + change.member() + " " + change.role() + " " + change.address());
       }
     }
-    return texts;
+    return List.copyOf(texts);
   }
 
   private static Membership addLearner(Learner learner, String client) {

@@ -39,7 +39,10 @@ public final class FaultProxy implements AutoCloseable {
   private final Gate delayedRequests = new Gate();
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
   private final Queue<ProxiedRequest> requests = new ConcurrentLinkedQueue<>();
+
+  @SuppressWarnings("UndefinedEquals") // A future is a key by its identity.
   private final Map<CompletableFuture<Boolean>, Pattern> awaited = new ConcurrentHashMap<>();
+
   private final Queue<Future<?>> exchanges = new ConcurrentLinkedQueue<>();
   private final Set<ProxyConnection> clients = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connectionsPeak = new AtomicInteger();

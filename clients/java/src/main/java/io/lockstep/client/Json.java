@@ -38,6 +38,7 @@ public final class Json {
    * Converts a String, Number, Boolean, Json, Iterable or Map. A Duration becomes a text such as
    * {@code 1500ms}, and a byte array becomes base64.
    */
+  @SuppressWarnings("IfChainToSwitch") // Java 17 has no switch over types.
   public static Json of(@Nullable Object value) {
     if (value == null) {
       return NULL;

@@ -92,7 +92,7 @@ public record Waiter(
     waiting.add(WaitingRequest.of(again, clusterTimeMillis));
     if (waiting.size() > WaitingRequest.COUNT_MAX) {
       waiting.remove(
-          Collections.min(waiting, Comparator.comparing(WaitingRequest::deadlineMillis)));
+          Collections.min(waiting, Comparator.comparingLong(WaitingRequest::deadlineMillis)));
     }
     Waiter refreshed = with(request.repeated(again.request()), waiting);
     return isDisconnected() || !again.confirmable()

@@ -79,6 +79,7 @@ public record Invocation(
   }
 
   /** Whether both the standard input and the standard output are a terminal. */
+  @SuppressWarnings("SystemConsoleNull") // From Java 25 on, it is null without a terminal again.
   private static boolean hasConsole() {
     Console console = System.console();
     return console != null && console.isTerminal();

@@ -131,7 +131,9 @@ class RetriesTest {
           return Reply.ok("{}");
         };
 
-    CompletableFuture.allOf(api.callAsync(write()), api.callAsync(write())).join();
+    CompletableFuture<?> one = api.callAsync(write());
+    CompletableFuture<?> other = api.callAsync(write());
+    CompletableFuture.allOf(one, other).join();
 
     assertEquals(2, first.seen.stream().map(s -> s.key().split(":", 3)[1]).distinct().count());
   }

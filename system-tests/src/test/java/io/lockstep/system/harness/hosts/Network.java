@@ -314,7 +314,7 @@ public final class Network implements AutoCloseable {
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /** Returns an unused subnet from the range reserved for benchmarks (RFC 2544). */
