@@ -25,6 +25,10 @@ class ConsoleDeploymentsTest extends ConsoleTestBase {
     trio.restoreLeader();
     long term = trio.leader.raft.status().term();
     long lastIndex = trio.leader.raft.status().lastLog().index();
+    // A leader that cannot commit the first entry of its term would soon refuse the change.
+    Waiting.until(
+        "the leader has committed its log",
+        () -> trio.leader.raft.status().commitIndex() >= lastIndex);
     trio.network.dropEntries(true);
     page.click(verb);
     Waiting.until(
