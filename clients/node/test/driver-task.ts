@@ -11,6 +11,7 @@ export class Task {
   #grant: Grant | undefined;
   #ended: Promise<void> | undefined;
   #block = 0;
+  #hasSeenDoubt = false;
   /** The last reported deadline, on the client's clock. */
   #deadline = -Infinity;
 
@@ -30,6 +31,7 @@ export class Task {
     } catch (error) {
       state = describe(error).error === "grant-in-doubt" ? "in_doubt" : "lost";
     }
+    this.#hasSeenDoubt ||= state === "in_doubt";
     return { state, block: this.#block };
   }
 
@@ -38,7 +40,8 @@ export class Task {
       this.#ended = this.#hold(command, async () => {
         resolve(this.inspect());
         await this.#left;
-        if (command.kind === "once") throw OWN_FAILURE; // A release leaves the period open.
+        // A release leaves the period open. A function that has seen doubt cannot succeed.
+        if (command.kind === "once" || this.#hasSeenDoubt) throw OWN_FAILURE;
       }).catch((error: unknown) => {
         if (error !== OWN_FAILURE) throw error;
       });
