@@ -2,6 +2,7 @@ package io.lockstep.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.HttpTestNode;
@@ -227,6 +228,45 @@ class ConsoleConditionsTest extends ConsoleTestBase {
   }
 
   @Test
+  void workerThatHasGotMoreShardsIsNotDrained() throws IOException {
+    post("/v1/shards/drained:join", "{'count':2,'worker':'w','ttl':'1h'}");
+    open("shards/drained");
+    page.click("Drain w");
+    page.awaitText("dialog", "hands over 2 shards", "has no grace time");
+    post("/v1/shards/drained:resize", "{'count':6,'keep_tasks':true}");
+
+    page.click("Drain worker");
+
+    page.awaitText("dialog", "nothing was done", "hands over 6 shards");
+    assertFalse(get("/v1/shards/drained").at("/workers/0/draining").asBoolean());
+    page.confirm("Drain worker");
+    assertTrue(get("/v1/shards/drained").at("/workers/0/draining").asBoolean());
+  }
+
+  @Test
+  void groupWithAnotherReservationOrCountIsNotDeleted() throws IOException {
+    String group = "/v1/shards/idle";
+    String first = "{'count':2,'worker':'first','ttl':'1h','grace':'1h'}";
+    http.delete("/v1/leases/" + post(group + ":join", first).get("lease").asText());
+    post(group + ":remove", "{'worker':'first'}");
+    open("shards/idle");
+    page.click("Delete");
+    page.awaitText("dialog", "the group has 2 shards.");
+    post(group + ":resize", "{'count':4}");
+    page.click("Delete group");
+    page.awaitText("dialog", "nothing was done", "the group has 4 shards.");
+    String late = "{'worker':'late','ttl':'1h','grace':'1h'}";
+    http.delete("/v1/leases/" + post(group + ":join", late).get("lease").asText());
+
+    page.click("Delete group");
+
+    page.awaitText("dialog", "nothing was done", "4 shards, and the reservations of late");
+    assertEquals(200, http.get(group).status());
+    page.confirm("Delete group");
+    assertEquals(404, http.get(group).status());
+  }
+
+  @Test
   void sessionThatHasAnotherNodeIsNotRemoved() throws IOException {
     TreeWriter client = new TreeWriter(node);
     open("tree?tab=sessions&session=" + client.id());
@@ -264,6 +304,120 @@ class ConsoleConditionsTest extends ConsoleTestBase {
     page.confirm("Cancel");
     page.click("Sign out");
     page.awaitText("#user", "anonymous");
+  }
+
+  @Test
+  void roleWithAnotherUserOrPermissionIsNotDeleted() throws IOException {
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
+      use(own);
+      TestUsers users = new TestUsers(node);
+      String boss = users.administrator();
+      putRole("team", "{'on':'key','prefix':'team/','may':['read']}", boss);
+      users.apply(new AccessChange.PutUser("app", List.of("team"), null));
+      openRoles(boss);
+      page.click("Delete team");
+      page.awaitText("dialog", "key read prefix team/", "from 1 user: app.");
+      assertEquals(0, page.count("dialog .warning"));
+
+      users.apply(new AccessChange.PutUser("boss", List.of(Role.ROOT, "team"), null));
+      page.click("Delete");
+      page.awaitText("dialog", "nothing was done", "2 users: app, boss.", "You are signed in as");
+
+      putRole("team", "{'on':'tree','prefix':'/team/','may':['write']}", boss);
+      page.click("Delete");
+      page.awaitText("dialog", "nothing was done", "tree write prefix /team/");
+
+      assertEquals(200, http.get("/v1/roles/team", boss).status());
+      page.confirm("Delete");
+      assertEquals(404, http.get("/v1/roles/team", boss).status());
+    }
+  }
+
+  @Test
+  void deletionOfARoleCountsItsUsersOnAllPages() throws IOException {
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
+      use(own);
+      TestUsers users = new TestUsers(node);
+      String boss = users.administrator();
+      putRole("team", "", boss);
+      for (int i = 10; i < 33; i++) {
+        users.apply(new AccessChange.PutUser("é" + i, List.of("team"), null));
+      }
+      openRoles(boss);
+      browser.run(
+          """
+          { const original = window.fetch;
+            window.fetch = (url, options) => {
+              if (url.pathname === "/v1/users") url.searchParams.set("limit", 10);
+              return original(url, options);
+            }; }
+          """);
+
+      page.click("Delete team");
+
+      page.awaitText("dialog", "from 23 users: é10, é11,", "é29 and 3 others.");
+    }
+  }
+
+  @Test
+  void roleThatHasGotAUserIsNeitherCreatedNorSaved() throws IOException {
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
+      use(own);
+      TestUsers users = new TestUsers(node);
+      String boss = users.administrator();
+      openRoles(boss);
+      page.click("New role");
+      page.fill("dialog input", "team");
+      page.fill("input[name=bound]", "old/");
+      page.awaitText("dialog", "No user has this role");
+      users.apply(new AccessChange.PutUser("early", List.of("team"), null));
+      page.click("Save");
+      page.awaitText("dialog", "nothing was done", "apply at once to 1 user: early.");
+      assertEquals(404, http.get("/v1/roles/team", boss).status());
+      page.confirm("Save");
+
+      page.click("Edit team");
+      page.fill("input[name=bound]", "new/");
+      page.awaitText("dialog", "1 user: early.");
+      users.apply(new AccessChange.PutUser("late", List.of("team"), null));
+      page.click("Save");
+      page.awaitText("dialog", "nothing was done", "2 users: early, late.");
+      assertEquals("old/", prefixOfRole("team", boss));
+      page.confirm("Save");
+      assertEquals("new/", prefixOfRole("team", boss));
+    }
+  }
+
+  @Test
+  void newPasswordNamesTheTokensThatItRevokes() throws IOException {
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
+      use(own);
+      open("sign-in");
+      page.signIn(new TestUsers(node).administrator());
+      page.go("users/boss");
+      page.click("Edit");
+      page.awaitText("dialog", "The roles apply at once");
+      assertFalse(page.text("dialog").contains("revokes"));
+
+      page.fill("dialog input[type=password]", "another");
+
+      page.awaitText("dialog", "revokes the tokens that clients of etcd got");
+    }
+  }
+
+  private void openRoles(String header) throws IOException {
+    open("sign-in");
+    page.signIn(header);
+    page.go("roles");
+  }
+
+  private void putRole(String name, String permission, String header) throws IOException {
+    String body = "{'permissions':[" + permission + "]}";
+    assertEquals(2, http.put("/v1/roles/" + name, body.replace('\'', '"'), header).status() / 100);
+  }
+
+  private String prefixOfRole(String name, String header) throws IOException {
+    return http.get("/v1/roles/" + name, header).json().at("/permissions/0/prefix").asText();
   }
 
   @Test

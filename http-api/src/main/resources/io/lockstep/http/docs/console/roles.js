@@ -1,16 +1,17 @@
 // Lists, creates, changes and deletes roles.
-import { ModeNote, requireUnchanged, roleUrl, ROOT_ROLE, useMayManage } from "./access.js";
-import { read } from "./api.js";
+import { ModeNote, Names, requireUnchanged, roleUrl, ROOT_ROLE, useMayManage } from "./access.js";
+import { get, getIfExists, read, url } from "./api.js";
 import { command, CommandLine } from "./command.js";
-import { Action, Confirm } from "./dialog.js";
-import { number } from "./format.js";
+import { Action, Confirm, usePreview } from "./dialog.js";
+import { count, number } from "./format.js";
 import { useState } from "./lib/hooks.js";
-import { useLive } from "./live.js";
+import { useLive, useSession } from "./live.js";
 import { bytesOf, fromText, label, toBase64Url, toText, visible } from "./names.js";
 import { link } from "./route.js";
 import { Choices, Filter, html, Input, Loaded, Name, Note, Table, Text, Warning } from "./ui.js";
 
 const ROWS_MAX = 100;
+const NAMES_MAX = 20;
 
 const NAMED_KINDS = ["key", "lock", "semaphore", "election", "sequence", "worker", "fence", "latch", "once", "shard", "tree"];
 const UNNAMED_KINDS = ["lease", "cluster", "backup", "user"];
@@ -81,6 +82,28 @@ function Described({ permission: { on, may, scope, bound, to } }) {
   return html`<li><b>${on}</b> ${may.join(", ")} ${names}</li>`;
 }
 
+const Permissions = ({ of }) => html`<ul>${of.map((json) => html`<${Described} permission=${meaningOf(fromJson(json))} />`)}</ul>`;
+
+/** The API does not list the users of one role, so this reads the pages of all users. */
+async function readAllUsers() {
+  const users = [];
+  let page;
+  do {
+    page = await get(url("/v1/users", { after: page && fromText(page.next) }));
+    users.push(...page.users);
+  } while (page.more);
+  return users;
+}
+
+const usersWith = (role, users) => users.filter(({ roles }) => roles.includes(role)).map(({ user }) => user);
+
+/** Names the users of a role, after the words `effect`. */
+const Affected = ({ users, effect }) => users.length === 0 ? html`<p>No user has this role.</p>` : html`
+  <p>
+    ${effect} ${count(users.length, "user")}: <${Names} of=${users.slice(0, NAMES_MAX)} />
+    ${users.length > NAMES_MAX && ` and ${count(users.length - NAMES_MAX, "other")}`}.
+  </p>`;
+
 const Select = ({ title, options, value, onChange }) => html`
   <label>${title}
     <select value=${value} onChange=${({ target }) => onChange(target.value)}>
@@ -111,6 +134,10 @@ function EditRole({ role }) {
   const [typed, setName] = useState("");
   const [permissions, setPermissions] = useState(() => (role ? allOf(role).map(fromJson) : [newPermission()]));
   const name = role?.role ?? typed.trim();
+  // Users can have the name of a role before it exists.
+  const preview = usePreview(async () => (await readAllUsers())
+    .map(({ user, roles, unknown_roles: unknown = [] }) => ({ user, roles: role ? roles.filter((each) => each === name) : unknown }))
+    .filter(({ roles }) => roles.length > 0));
   const allow = permissions.map(toOption);
   const replace = (old, ...next) => setPermissions(permissions.flatMap((each) => (each === old ? next : [each])));
   async function run(send) {
@@ -119,6 +146,7 @@ function EditRole({ role }) {
   }
   return html`
     <${Confirm} title=${role ? `Edit ${visible(name)}` : "New role"} verb="Save" ready=${name !== "" && permissions.every(isComplete)} run=${run}
+      preview=${preview} conflict=${({ message }) => message}
       done="Saved ${visible(name)}." line=${allow.length > 0 && !allow.includes(null) && command("role put", [fromText(name || "ROLE")], { allow })}>
       ${!role && html`<${Input} title="Name" required value=${typed} onChange=${setName} />`}
       <ol class="permissions">
@@ -130,15 +158,28 @@ function EditRole({ role }) {
         html`<${Warning}>With admin on user, a user can give itself any role.<//>`}
       ${permissions.some(({ on }) => on === "tree") &&
         html`<p>In the tree, the prefix <code>/app/</code> covers the node <code>/app</code> and all below it.</p>`}
-      <p>The permissions apply at once to all users with this role. End a prefix with a slash: <code>billing</code> also matches <code>billing-eu/</code>.</p>
+      <p>End a prefix with a slash: <code>billing</code> also matches <code>billing-eu/</code>.</p>
+      <${Loaded} live=${preview}>${(users) => html`<${Affected} users=${usersWith(name, users)} effect="The permissions apply at once to" />`}<//>
     <//>`;
 }
 
-const DeleteRole = ({ name }) => html`
-  <${Confirm} title="Delete ${visible(name)}?" verb="Delete" danger done="Deleted ${visible(name)}."
-    line=${command("role delete", [fromText(name)])} run=${(send) => send("DELETE", roleUrl(name))}>
-    <p>All users with this role lose it and its permissions at once. You cannot undo this.</p>
-  <//>`;
+function DeleteRole({ name }) {
+  const { auth } = useSession();
+  const preview = usePreview(async () => {
+    const present = await getIfExists(roleUrl(name));
+    return present && { permissions: allOf(present), users: usersWith(name, await readAllUsers()) };
+  });
+  return html`
+    <${Confirm} title="Delete ${visible(name)}?" verb="Delete" danger preview=${preview} done="Deleted ${visible(name)}."
+      line=${command("role delete", [fromText(name)])} run=${(send) => send("DELETE", roleUrl(name))}>
+      <${Loaded} live=${preview}>${(present) => !present ? html`<p>The role no longer exists.</p>` : html`
+        <p>This deletes the role with its ${count(present.permissions.length, "permission")}. You cannot undo this.</p>
+        ${present.permissions.length > 0 && html`<${Permissions} of=${present.permissions} />`}
+        <${Affected} users=${present.users} effect="The role is taken at once from" />
+        ${present.users.includes(auth?.user) && html`<${Warning}>You are signed in as a user with this role, and may lose your access.<//>`}`}
+      <//>
+    <//>`;
+}
 
 export function Roles({ route: { query: { prefix = "" } } }) {
   const mayManage = useMayManage();
@@ -146,8 +187,7 @@ export function Roles({ route: { query: { prefix = "" } } }) {
   const roles = live.data?.roles.filter(({ role }) => fromText(role).startsWith(prefix));
   const columns = {
     Role: ({ role }) => html`<b><${Text} of=${role} /></b>`,
-    Permissions: (role) =>
-      allOf(role).length > 0 ? html`<ul>${allOf(role).map((json) => html`<${Described} permission=${meaningOf(fromJson(json))} />`)}</ul>` : "none",
+    Permissions: (role) => (allOf(role).length > 0 ? html`<${Permissions} of=${allOf(role)} />` : "none"),
     "": mayManage && ((role) => html`
       <span class="actions">
         <${Action} name="Edit ${role.role}" dialog=${() => html`<${EditRole} role=${role} />`}>Edit<//>

@@ -67,7 +67,7 @@ export function DrainWorker({ name, worker: { worker, draining } }) {
       <${IfExists} preview=${preview} noun="worker">${({ owned }) => html`
         <p><b>${visible(worker)}</b> ${draining
           ? "gets its share of the shards again."
-          : `hands over ${count(owned, "shard")}, each after its task has stopped. It keeps a shard that no other worker can take.`}</p>`}
+          : `hands over ${count(owned, "shard")}, each after its task has stopped. It keeps a shard that no other worker can take, and has no grace time while it drains.`}</p>`}
       <//>
     <//>`;
 }

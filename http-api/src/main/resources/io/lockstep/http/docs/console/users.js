@@ -40,6 +40,7 @@ function EditUser({ user }) {
       <${Input} title="Password, only for clients of etcd. Leave it empty ${user?.password ? "to keep the present one" : "for none"}"
         type="password" autocomplete="new-password" value=${password} onChange=${setPassword} />
       <p>The roles apply at once to all clients of this user. The role ${ROOT_ROLE} may do everything.</p>
+      ${user && password && html`<p>The new password revokes the tokens that clients of etcd got with the old one.</p>`}
       ${name === auth?.user && user?.roles.some((role) => !roles.includes(role)) &&
         html`<${Warning}>You are signed in as this user. Without the roles that you remove, you may be unable to undo this.<//>`}
     <//>`;
