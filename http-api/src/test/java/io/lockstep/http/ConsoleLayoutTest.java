@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.fixture.BusyCluster;
+import io.lockstep.http.tree.TreeWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,6 +104,9 @@ class ConsoleLayoutTest extends ConsoleTestBase {
           changes/shop/?since=all    | Undo                    | .preview .diff
           changes/shop/?since=all    | Revert folder to before | .preview .diff
           locks/deploy/payments      | Release by force        | input
+          locks/storage/failover     | End the delay           | input
+          shards/orders              | Drain                   | b
+          shards/refunds             | Delete                  | code
           shards/orders              | Resize                  | .choices
           shards/orders              | Remove                  | code
           tree/kafka                 | Edit data               | textarea
@@ -111,7 +115,10 @@ class ConsoleLayoutTest extends ConsoleTestBase {
           tree?tab=sessions          | Remove session          | .preview li
           users/billing-service      | Edit                    | .choices
           users/billing-service      | New token               | .fields
+          users/billing-service      | Delete                  | .text
+          users/billing-service      | Revoke                  | code
           roles                      | Edit billing            | .permissions li + li
+          roles                      | Delete billing          | li + li
           """)
   void dialogLooksRight(String view, String button, String elements) throws IOException {
     page.go(view);
@@ -121,9 +128,64 @@ class ConsoleLayoutTest extends ConsoleTestBase {
       awaitElements("dialog " + elements);
       assertLooksRight(view + " " + button);
     } finally {
-      browser.run("document.querySelector('dialog')?.close()");
-      page.await("!document.querySelector('dialog')");
+      closeDialog();
     }
+  }
+
+  @Test
+  void dialogThatOverwritesAKeyLooksRight() throws IOException {
+    cluster.setRelay("smtp1.example.com");
+    page.go("keys/mail/?key=mail/relay");
+    page.click("Edit");
+    cluster.setRelay("email-smtp.eu-west-1.mail.example.com");
+    assertOverwriteLooksRight("key", "{\"host\":\"smtp2.example.com\",\"port\":465}");
+  }
+
+  @Test
+  void dialogThatOverwritesANodeLooksRight() throws IOException {
+    TreeWriter rival = new TreeWriter(cluster.node());
+    rival.create("/solr", "{\"urlScheme\":\"http\"}");
+    page.go("tree/solr");
+    page.click("Edit data");
+    rival.set("/solr", "{\"urlScheme\":\"https\"}");
+    assertOverwriteLooksRight("node", "{\"urlScheme\":\"http\",\"maxCoresPerNode\":4}");
+  }
+
+  private static void assertOverwriteLooksRight(String name, String value) throws IOException {
+    try {
+      browser.resize(PHONE_WIDTH);
+      page.await("innerWidth === " + PHONE_WIDTH);
+      page.fill("dialog textarea", value);
+      page.click("Save");
+      page.awaitText("dialog", "Your value replaces theirs", "nothing was saved", "Overwrite");
+      page.await(
+          "{ const bottom = (of) => document.querySelector(of).getBoundingClientRect().bottom;"
+              + " bottom('dialog footer') <= bottom('dialog') }");
+      assertLooksRight("Overwrite " + name);
+    } finally {
+      closeDialog();
+    }
+  }
+
+  private static void closeDialog() {
+    browser.run("document.querySelector('dialog')?.close()");
+    page.await("!document.querySelector('dialog')");
+  }
+
+  @Test
+  void chartsStayLevelIfALegendWraps() {
+    page.go("overview");
+    awaitElements(".chart canvas");
+    browser.resize(DESKTOP_WIDTH);
+    page.await("innerWidth === " + DESKTOP_WIDTH);
+    addStyle(".legend span { flex-basis: 100% }");
+    String tops =
+        browser.run(
+            "[...document.querySelectorAll('.chart')]"
+                + ".map(chart => Math.round(chart.getBoundingClientRect().top)).join('\\n')");
+    browser.run("document.adoptedStyleSheets = []");
+
+    assertEquals(1, tops.lines().distinct().count(), tops);
   }
 
   @ParameterizedTest(name = "{1}")
@@ -131,22 +193,27 @@ class ConsoleLayoutTest extends ConsoleTestBase {
       delimiter = '|',
       textBlock =
           """
-          .timeline { display: grid; grid-template-columns: 220px 1fr } | not below the previous row
-          .event .name { margin-left: -40px }                           | overlaps
-          .diff { height: 8px }                                         | cut off
-          .event .badge { width: 20px }                                 | sticks out
-          .title { min-width: 200vw }                                   | scrolls sideways
+          .timeline { display: grid; grid-template-columns: 220px 1fr }     | not below the previous row
+          .event .name { margin-left: -40px }                               | overlaps
+          .diff { height: 8px }                                             | cut off
+          .event .badge { width: 20px }                                     | sticks out
+          .title { min-width: 200vw }                                       | scrolls sideways
+          .command code span { display: block; width: 0; text-wrap: wrap }  | on two lines
           """)
   void checkFindsABrokenStyle(String rule, String fault) {
     page.go("changes?since=all");
     awaitElements(".timeline li + li");
-    browser.run(
-        "document.adoptedStyleSheets = [new CSSStyleSheet()];"
-            + " document.adoptedStyleSheets[0].replaceSync('%s')".formatted(rule));
+    addStyle(rule);
     List<String> faults = page.layoutFaults(DESKTOP_WIDTH);
     browser.run("document.adoptedStyleSheets = []");
 
     assertTrue(faults.stream().anyMatch(found -> found.startsWith(fault)), faults.toString());
+  }
+
+  private static void addStyle(String rule) {
+    browser.run(
+        "document.adoptedStyleSheets = [new CSSStyleSheet()];"
+            + " document.adoptedStyleSheets[0].replaceSync('%s')".formatted(rule));
   }
 
   private static void awaitElements(String selectors) {

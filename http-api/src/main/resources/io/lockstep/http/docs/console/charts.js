@@ -121,10 +121,10 @@ export function Charts() {
   const all = useLive(() => sample(used), []).data ?? samples;
   const points = useMemo(() => all.filter((point) => point.node === node), [all, node]);
   return html`
-    <div class="columns">
+    <div class="columns charts">
       <${Chart} title="Requests at ${node}" points=${points} series=${{ requests: "in all", failed: "failed" }}
         format=${(value) => `${rounded(value)}/s`} />
-      <${Chart} title="Latency at ${node}" points=${points} series=${{ median: "median", slow: "99th percentile" }}
+      <${Chart} title="Latency at ${node}" points=${points} series=${{ median: "median", slow: "p99" }}
         format=${latency} />
       <${Chart} title="Quota" points=${points} series=${{ usedBytes: quota > 0 ? `of ${size(quota)} used` : "used" }} format=${size} />
     </div>`;

@@ -43,6 +43,9 @@ export const keyCommand = (name, [key, ...others], options) =>
     ? command(name, [key, ...others], options)
     : command(name, [btoa(key), ...others], { "key-base64": true, ...options });
 
+/** A browser would break a line after the dashes of an option, which then looks like two words. */
+const keepOptionsWhole = (text) => text.split(/(?<= )(--[a-z-]{1,20})/).map((part, i) => (i % 2 ? html`<span>${part}</span>` : part));
+
 /** Shows text to copy. */
 export function Copyable({ text, kind }) {
   const [copied, setCopied] = useState(null);
@@ -50,7 +53,7 @@ export function Copyable({ text, kind }) {
   // Browsers offer the clipboard only to pages from localhost or with TLS. One click selects the text.
   return html`
     <div class="copyable ${kind}">
-      <code>${text}</code>
+      <code>${keepOptionsWhole(text)}</code>
       ${navigator.clipboard && html`<button type="button" onClick=${copy}>${copied === text ? "Copied" : "Copy"}</button>`}
     </div>`;
 }

@@ -118,6 +118,12 @@ export function Confirm({ title, verb, danger, line, preview, ready = true, run,
       ask(false);
     }
   }
+  // A refusal can make the dialog higher than the window.
+  useLayoutEffect(() => {
+    if (problem || asksToDiscard) {
+      element.current.querySelector("footer").scrollIntoView({ block: "nearest" });
+    }
+  }, [problem, asksToDiscard]);
   const close = () => element.current.close();
   return html`
     <${Modal} title=${title} element=${element} onSubmit=${submit} onInput=${onInput} onEscape=${onEscape}>
@@ -125,7 +131,7 @@ export function Confirm({ title, verb, danger, line, preview, ready = true, run,
       <${CommandLine} line=${line} />
       ${problem && html`<${Failure} problem=${problem} />`}
       ${asksToDiscard && html`<${Warning}>Discard what you have entered?<//>`}
-      <footer ref=${(footer) => asksToDiscard && footer?.scrollIntoView({ block: "nearest" })}>
+      <footer>
         ${asksToDiscard && html`<button type="button" onClick=${() => ask(false)}>Keep editing</button>`}
         <button type="button" onClick=${close}>${asksToDiscard ? "Discard" : "Cancel"}</button>
         <button class=${danger ? "primary danger" : "primary"} disabled=${!enabled}>${verb}</button>
