@@ -45,7 +45,7 @@ class WorkerId(Lease):
             raise GrantLostError(
                 "grant-in-doubt",
                 f"The time {timestamp_ms} is {excess} ms above the limit of this worker id."
-                " Correct the clock, which is ahead of the cluster's.",
+                " Use the clock's time, and correct a clock that is ahead of the cluster's.",
             )
 
 

@@ -45,7 +45,7 @@ public final class WorkerIdLease extends HeldLease {
               + " is "
               + (timestampMillis - limit)
               + " ms above the limit of this worker id."
-              + " Correct the clock, which is ahead of the cluster's.");
+              + " Use the clock's time, and correct a clock that is ahead of the cluster's.");
     }
   }
 
