@@ -65,7 +65,9 @@ public final class WatchCommand extends ClusterCommand {
       names = "--from",
       paramLabel = "REVISION",
       converter = RevisionConverter.class,
-      description = "Begin with the changes of this revision.")
+      description =
+          "Begin with the changes of this revision. If it lies beyond the cluster's next revision,"
+              + " a reset and the present state come instead.")
   @Nullable Long from;
 
   @Option(names = "--previous", description = "Also print the previous value of a key.")

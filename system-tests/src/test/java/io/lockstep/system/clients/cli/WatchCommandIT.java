@@ -49,6 +49,16 @@ class WatchCommandIT {
     }
   }
 
+  @Test
+  void revisionThatTheClusterHasNotReachedGivesAResetAndTheState() {
+    String from = "--from=" + (kv.put("watched/saved", "present") + 1_000_000_000);
+    String output =
+        CliRun.of(endpoint, "watch", "watched/saved", from, "--count=2", "-o=json").ok();
+    List<Json> lines = output.lines().map(Json::parse).toList();
+    assertEquals("reset", lines.getFirst().text("type"), output);
+    assertEquals("present", lines.getLast().text("value"), output);
+  }
+
   private String runs(String... options) throws IOException {
     Path log = Files.createTempFile(folder, "log", "");
     String command = "printf '%s=%s ' $LOCKSTEP_WATCH_EVENT \"$(cat)\" >> '" + log + "'";
