@@ -145,6 +145,8 @@ class RecoverIT {
     MatchResult taken = TAKEN.matcher(said).results().findFirst().orElseThrow();
     assertNotEquals("0", taken.group(1), "a snapshot was read");
     assertNotEquals("0", taken.group(2), "and a log");
+    assertTrue(said.matches("(?s).*sequences: [1-9]\\d* leaped, 0 waiting.*"), said);
+    assertTrue(said.contains("a counter can repeat its values"), said);
     String occupied = recover(71, survivor, target);
     assertTrue(occupied.contains("is not empty"), occupied);
   }

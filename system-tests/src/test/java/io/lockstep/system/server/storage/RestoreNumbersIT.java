@@ -91,6 +91,7 @@ class RestoreNumbersIT {
     String report = restore(0, backup, restored.resolve("n1"));
     assertTrue(report.contains("sequences: 1 leaped, 1 waiting"), report);
     assertTrue(report.contains("'orders' cannot leap within its maximum 2147483647"), report);
+    assertTrue(report.contains("a counter can repeat its values"), report);
     try (LocalCluster cluster = cluster(restored)) {
       TestNodeProcess node = cluster.nodes.getFirst();
       Http.Answer refused = Http.send("POST", node.uri("/v1/ids/orders:next"), "", PATIENCE);
@@ -98,6 +99,7 @@ class RestoreNumbersIT {
       assertEquals("sequence-waiting", refused.text("code"));
       String status = cli(node, "status").ok();
       assertTrue(status.contains("1 sequence leaped and unused, 1 waiting"), status);
+      assertTrue(status.contains("counters went back with their keys"), status);
       assertTrue(status.contains("Warning: 1 sequence cannot leap"), status);
       String metrics = Http.get(node.uri("/metrics"), PATIENCE).body();
       assertTrue(metrics.contains("\nlockstep_sequences_waiting 1"), metrics);
