@@ -65,6 +65,16 @@ class AioShardsTest(AioTestCase):
         await self.cancel(run)
         self.assertEqual(set(), self.running)
 
+    async def test_resize_stops_all_tasks_before_one_gets_the_new_count(self) -> None:
+        run = self.start(2)
+        await until(lambda: len(self.running) == 2)
+        await self.aio.shards(self.name).resize(3)
+        await until(lambda: all(shard.stop.is_set() for shard in self.running))
+        self.assertEqual([2, 2], [shard.count for shard in self.running])
+        self.may_return.set()
+        await until(lambda: [shard.count for shard in self.running] == [3, 3, 3])
+        await self.cancel(run)
+
     async def test_group_is_read_and_drains_on_after_a_cancelled_wait(self) -> None:
         run, group = self.start(1), self.aio.shards(self.name)
         await until(lambda: self.running)

@@ -237,6 +237,16 @@ class GrantsIT {
     assertEquals("lease-expired", code(() -> get("/v1/leases/" + claim.leaseId())));
   }
 
+  /** Another length gives another period. */
+  @Test
+  void laterPeriodIsBusyWhileAnEarlierRunGoesOn() {
+    try (Claim _ = client.once("grants/long", Duration.ofMillis(1_000)).ttl(LONG).claim()) {
+      Once later = client.once("grants/long", Duration.ofMillis(1_001));
+      assertEquals("period-running", code(later::claim));
+      client.once("grants/long", "named").claim().close();
+    }
+  }
+
   @Test
   void everyKindRenewsItselfAndAForcedReleaseLosesOnlyThatLock() throws Exception {
     Grant holder = client.lock("grants/forced").ttl(LONG).acquire(LONG);
