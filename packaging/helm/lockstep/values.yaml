@@ -48,7 +48,7 @@ securityContext: {}
 # true sets no user and no group, so that OpenShift chooses them. auto does so if the cluster has OpenShift's API.
 openShift: auto
 
-# For the jobs that create certificates, create users and restart members. Pods that only wait take just the limits.
+# For the jobs that create certificates, create users, bind the volume for backups and restart members, and for the pod NAME-first-start.
 jobResources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 512Mi}

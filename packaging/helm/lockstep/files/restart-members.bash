@@ -2,11 +2,11 @@
 # The new pods may be broken. So a member that has served goes only while all others are ready, and any other member
 # only while all new pods have started.
 # shellcheck shell=bash disable=SC2153 # The job sets the variables.
-declare -A state old_pod has_served
+declare -A state old_pod has_served earlier_restarts
 
 # Sets the state to ready, started, starting, crashing or missing. Sets old_pod to the uid of an outdated pod.
 inspect() { # inspect POD
-  local json since='' container='' running=''
+  local json since='' container='' running='' restarts=0
   state[$1]=missing old_pod[$1]=''
   call set.json none apis/apps/v1 "statefulsets/${1%-0}"
   [ "$(field set.json generation)" = "$(field set.json observedGeneration)" ] || return 0
@@ -18,11 +18,14 @@ inspect() { # inspect POD
   # A pod can also have the containers of a mesh.
   [[ ! $json =~ name:lockstep,(state:.*) ]] || container=${BASH_REMATCH[1]}
   [[ ! $container =~ ^state:\{running:\{startedAt:([^}]*) ]] || running=${BASH_REMATCH[1]}
+  [[ ! $container =~ restartCount:([0-9]+) ]] || restarts=${BASH_REMATCH[1]}
+  # A pod that is up to date at the first look may have restarted long ago.
+  [ -n "${has_served[$1]-}${old_pod[$1]}" ] || earlier_restarts[$1]=$restarts
   if [[ $json =~ type:Ready,[^}]*status:True ]]; then
     state[$1]=ready
   elif [[ $running && ${container#*,started:} == true* ]]; then
     state[$1]=started
-  elif [[ ! $running && $container =~ restartCount:([0-9]+) ]] && ((BASH_REMATCH[1] >= 2)); then
+  elif [ -z "$running" ] && ((restarts >= 2 && restarts > ${earlier_restarts[$1]-0})); then
     state[$1]=crashing
   else
     state[$1]=starting

@@ -183,14 +183,6 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext: {{- include "lockstep.override" (list $security .Values.securityContext) | nindent 2 }}
 {{- end }}
 
-{{/* The resources of a container that only waits. A quota can demand limits. */}}
-{{- define "lockstep.idleResources" -}}
-requests: {cpu: 10m, memory: 16Mi}
-{{- with (.Values.jobResources).limits }}
-limits: {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- end }}
-
 {{/* Prefers the zone and the machine of n1, because a restore mounts the backups together with the volume of a member. Argument: the name */}}
 {{- define "lockstep.nearFirstMember" -}}
 preferredDuringSchedulingIgnoredDuringExecution:

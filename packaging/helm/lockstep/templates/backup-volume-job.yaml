@@ -18,7 +18,7 @@ spec:
       image: {{ include "lockstep.image" . | quote }}
       {{- include "lockstep.container" . | nindent 6 }}
       command: ["true"]
-      resources: {{- include "lockstep.idleResources" . | nindent 8 }}
+      resources: {{- .Values.jobResources | default dict | toYaml | nindent 8 }}
   # The container does not mount the volume, which a backup may be using on another machine.
   volumes:
     - {name: backups, persistentVolumeClaim: {claimName: {{ include "lockstep.backupClaim" . | quote }}}}

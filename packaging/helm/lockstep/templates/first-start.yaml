@@ -34,7 +34,7 @@ spec:
           image: {{ include "lockstep.image" . | quote }}
           {{- include "lockstep.container" . | nindent 10 }}
           command: [tini, -e, "143", --, sleep, infinity]
-          resources: {{- include "lockstep.idleResources" . | nindent 12 }}
+          resources: {{- .Values.jobResources | default dict | toYaml | nindent 12 }}
           # Like the probes of the members, this one sends no secret and checks no certificate.
           startupProbe:
             exec:

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +23,7 @@ class KubernetesRestartJobTest {
   private static final String API =
       """
       declare -A states revisions
-      for n in 1 2 3; do states[x-n$n-0]=${!n} revisions[x-n$n-0]=old; done
+      for n in 1 2 3; do states[x-n$n-0]=${!n} revisions[x-n$n-0]=$REVISION; done
       NAME=x MEMBERS='n1 n2 n3' round=0
       sleep() {
         ((++round < 15)) || exit 9
@@ -73,6 +75,18 @@ class KubernetesRestartJobTest {
           """)
   void memberThatHasServedGoesOnlyWhileAllOthersAreReady(
       String oldPods, String newPods, String later, String evicted, int status) throws Exception {
+    assertJob(
+        Map.of("REVISION", "old", "OLD", oldPods, "NEW", newPods, "LATER", later), evicted, status);
+  }
+
+  @Test
+  void upToDatePodWithEarlierRestartsThatIsBrieflyDownDoesNotFailTheJob() throws Exception {
+    Map<String, String> pods =
+        Map.of("REVISION", "new", "OLD", "ready crashing ready", "LATER", "ready");
+    assertJob(pods, /* evicted= */ "", /* status= */ 0);
+  }
+
+  private void assertJob(Map<String, String> pods, String evicted, int status) throws Exception {
     String api = Files.readString(FILES.resolve("api.bash"));
     String script =
         "set -euo pipefail; set -- $OLD\n"
@@ -80,9 +94,7 @@ class KubernetesRestartJobTest {
             + API
             + Files.readString(FILES.resolve("restart-members.bash"));
     ProcessBuilder builder = new ProcessBuilder("bash", "-c", script).directory(directory.toFile());
-    builder.environment().put("OLD", oldPods);
-    builder.environment().put("NEW", newPods);
-    builder.environment().put("LATER", later);
+    builder.environment().putAll(pods);
 
     Process process = builder.redirectErrorStream(true).start();
 
