@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +51,20 @@ class BackupReaderTest {
   void gzippedBackupIsRead(String script) throws Exception {
     assertEquals(0, start(script).waitFor());
     assertRestores(directory.resolve("f"));
+  }
+
+  /** A read of gzip ends with each member, as a read of a pipe ends with what has arrived. */
+  @Test
+  void backupThatArrivesInSmallPartsIsRead() throws Exception {
+    byte[] backup = backup();
+    int partBytes = 100;
+    ByteArrayOutputStream members = new ByteArrayOutputStream();
+    for (int at = 0; at < backup.length; at += partBytes) {
+      try (GZIPOutputStream member = new GZIPOutputStream(members)) {
+        member.write(backup, at, Math.min(partBytes, backup.length - at));
+      }
+    }
+    assertRestores(Files.write(directory.resolve("f"), members.toByteArray()));
   }
 
   @Test
