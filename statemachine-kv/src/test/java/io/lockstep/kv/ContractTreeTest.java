@@ -112,6 +112,15 @@ class ContractTreeTest {
   }
 
   @Test
+  void namesOfChildrenAreWholeBelowAPathThatIsNotAscii() {
+    String parent = "/\u00e4\u20ac";
+    client.apply(newNode(parent), newNode(parent + "/a"), newNode(parent + "/\u00e9"));
+
+    assertEquals(List.of("a", "\u00e9"), ChildNames.page(tree(), parent, null, 9));
+    assertEquals(List.of("\u00e9"), ChildNames.page(tree(), parent, "a", 9));
+  }
+
+  @Test
   void multiHasOneRevisionAndAnEventForEachStep() {
     long before = cluster.revision();
     assertEquals(
