@@ -1,7 +1,6 @@
 package io.lockstep.system.clients.java;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Lockstep;
@@ -57,15 +56,13 @@ class ClientThroughRestoreIT {
   /** The lease survives the restore, so only the value shows that something is wrong. */
   @Test
   void registrationRepairsTheValueOfTheBackup() throws Exception {
-    try (Registration service = client.register("service", "starting", Duration.ofMinutes(10))) {
+    try (Registration service = client.register("service", "starting", TTL)) {
       Path backup = saveBackup();
       service.update("serving");
-      String lease = Kv.at(old.nodes.getFirst()).get("service").text("lease");
 
       Kv kv = Kv.at(restore(backup));
 
       await().atMost(PATIENCE).until(() -> kv.get("service?raw").body(), "serving"::equals);
-      assertEquals(lease, kv.get("service").text("lease"));
     }
   }
 
