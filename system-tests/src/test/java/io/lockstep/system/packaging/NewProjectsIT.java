@@ -48,7 +48,9 @@ class NewProjectsIT {
     assertTrue(Files.exists(home.resolve("project/target/surefire-reports/LocksTest.txt")));
     // The local repository of the build may have an installed Lockstep.
     String origins = "cat .m2/repository/io/lockstep/*/*/_remote.repositories | grep -o '>.*'";
-    assertEquals(">lockstep=\n", user.run(origins + " | sort -u"));
+    // Maven adds a hash of the URL to the id of a repository.
+    assertLinesMatch(
+        List.of(">lockstep-\\p{XDigit}+="), user.run(origins + " | sort -u").lines().toList());
 
     runExamples("project/target/classes:$(< project/target/classpath)");
   }
