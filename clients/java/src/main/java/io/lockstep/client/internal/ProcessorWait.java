@@ -27,6 +27,8 @@ final class ProcessorWait implements Clock {
 
   private static final long FIRST_CALL = System.nanoTime();
   private static final long START_NANOS = TimeUnit.MINUTES.toNanos(2);
+  private static final long JVM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final String RUNNABLE = "procs_running ";
 
   private final File file;
   private final long start;
@@ -50,13 +52,32 @@ final class ProcessorWait implements Clock {
   /**
    * Estimates how long the JVMs that have started with this one still occupy the processors. A node
    * on the same host is starved until then. A JVM has done about half of its work at its first
-   * call, so twice the wait of the calling thread leaves a margin. An older process gets 0.
+   * call, so twice the wait of the calling thread leaves a margin. But one that the scheduler has
+   * favoured has hardly waited, so the host's run queue counts too. An older process gets 0.
    */
   static long ofOtherStarts() {
     return System.nanoTime() - FIRST_CALL < START_NANOS
             && ofCurrentThread() instanceof ProcessorWait clock
-        ? 2 * clock.start
+        ? Math.max(2 * clock.start, ofRunQueue(Path.of("/proc/stat")))
         : 0;
+  }
+
+  /** Returns the time that the host's processors need if each waiting thread starts a JVM. */
+  static long ofRunQueue(Path stat) {
+    long processors = 0;
+    long runnable = 0;
+    try {
+      for (String line : Files.readAllLines(stat, US_ASCII)) {
+        if (line.startsWith("cpu") && !line.startsWith("cpu ")) {
+          processors++;
+        } else if (line.startsWith(RUNNABLE)) {
+          runnable = Long.parseLong(line.substring(RUNNABLE.length()));
+        }
+      }
+    } catch (IOException | NumberFormatException e) {
+      return 0;
+    }
+    return processors == 0 ? 0 : Math.max(0, runnable - processors) * JVM_NANOS / processors;
   }
 
   static Clock of(Path schedstat) throws IOException {

@@ -86,6 +86,16 @@ class ProcessorWaitTest {
     assertEquals(200, api.callUninterruptibly(write().asCleanup()).status());
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 0", "2, 0", "50, 12"})
+  void runQueueOfTwoProcessorsCountsOnlyThreadsThatWait(
+      int runnable, int seconds, @TempDir Path folder) throws IOException {
+    String stat = "cpu  9 9\ncpu0 4 4\ncpu1 5 5\nprocs_running " + runnable + "\nprocs_blocked 7\n";
+    Path file = Files.writeString(folder.resolve("stat"), stat);
+
+    assertEquals(SECONDS.toNanos(seconds), ProcessorWait.ofRunQueue(file));
+  }
+
   @Test
   void renewalEndsInRealTime() {
     beforeConnection = () -> pass(30, 30);
