@@ -193,7 +193,7 @@ class ConsoleLayoutTest extends ConsoleTestBase {
       delimiter = '|',
       textBlock =
           """
-          .timeline { display: grid; grid-template-columns: 220px 1fr }     | not below the previous row
+          .timeline { display: grid; grid-template-columns: 220px 1fr }     | not below the previous
           .event .name { margin-left: -40px }                               | overlaps
           .diff { height: 8px }                                             | cut off
           .event .badge { width: 20px }                                     | sticks out
