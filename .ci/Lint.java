@@ -28,7 +28,9 @@ final class Lint {
   private static final List<String> JAVAC_OPTIONS =
       List.of(
           "-proc:none",
-          "-Werror",
+          // With -Werror, Error Prone would stop after the first file that has a finding.
+          "-Xmaxwarns",
+          "1000",
           "-XDcompilePolicy=simple",
           "-XDaddTypeAnnotationsToSymbol=true",
           // Analyze the sources, but write no class files.
@@ -105,7 +107,8 @@ final class Lint {
     try (StandardJavaFileManager files =
         javac.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
       var sources = files.getJavaFileObjectsFromPaths(javaFiles(module.resolve(sourceDirectory)));
-      return javac.getTask(findings, files, null, options, null, sources).call();
+      return javac.getTask(findings, files, null, options, null, sources).call()
+          && !findings.toString().contains("warning: ");
     } finally {
       System.err.print(findings);
     }
