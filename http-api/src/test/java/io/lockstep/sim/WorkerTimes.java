@@ -44,7 +44,7 @@ final class WorkerTimes {
   void check() {
     workers.sort(
         Comparator.comparing((Worker worker) -> worker.hold.lock)
-            .thenComparing(worker -> worker.hold.token));
+            .thenComparingLong(worker -> worker.hold.token));
     Worker before = null;
     long used = 0;
     for (Worker worker : workers) {

@@ -65,6 +65,7 @@ class ManySharedLocksTest {
             false));
   }
 
+  @SuppressWarnings("DistinctVarargsChecker") // These are two runs.
   private static void assertNoGrowth(ToLongFunction<Holder> bytes) {
     // The first run also loads classes.
     long few = Math.min(bytes.applyAsLong(new Holder(FEW)), bytes.applyAsLong(new Holder(FEW)));

@@ -355,7 +355,7 @@ final class RandomRun {
   }
 
   /** A watch that continues with a new cursor in each step. */
-  private static final class Watcher {
+  static final class Watcher {
     final Selection selection;
     long position;
     boolean ended;

@@ -46,7 +46,7 @@ record Rounds(Path data, Set<Work> works, Report report) {
   private static Figure failover(RunningCluster running) throws IOException {
     int leader = running.leader();
     List<Integer> others = new ArrayList<>(running.allNodes());
-    others.remove((Integer) leader);
+    others.remove(/* element */ (Integer) leader);
     // An operation may hang until it times out. There are enough clients to begin others meanwhile.
     try (Clients clients = running.connect(512, RunningCluster.VALUE_BYTES, others)) {
       Plan<ClusterClient> plan = new Plan<>(clients.all, ClusterClient::put, 200, 1, 5);

@@ -115,6 +115,7 @@ public final class VersionedModel implements Model<Cell, Call, Response> {
   }
 
   /** Executes a put of {@code value}, or a delete if it is null. */
+  @SuppressWarnings("IfChainToSwitch") // No other response fits a write.
   private static @Nullable Cell write(
       Cell cell, @Nullable String value, Condition condition, @Nullable Response response) {
     Holds holds = holds(cell, condition);
@@ -158,6 +159,7 @@ public final class VersionedModel implements Model<Cell, Call, Response> {
     return value == null ? 0 : cell.version + 1;
   }
 
+  @SuppressWarnings("IfChainToSwitch") // Any other condition holds.
   private static Holds holds(Cell cell, Condition condition) {
     if (condition instanceof Condition.RevisionIs is) {
       if (cell.value == null || !cell.couldHave(is.revision())) {

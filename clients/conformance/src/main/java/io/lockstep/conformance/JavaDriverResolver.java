@@ -41,6 +41,6 @@ final class JavaDriverResolver implements Resolver {
       byte[] bytes = InetAddress.getByName(address.asText()).getAddress();
       addresses.add(InetAddress.getByAddress(host, bytes));
     }
-    return addresses;
+    return List.copyOf(addresses);
   }
 }

@@ -80,7 +80,7 @@ public record Scenario(String name, Content content) {
       String text = step.toString().replace("${i}", Integer.toString(i));
       copies.add(JSON.readValue(text, ObjectNode.class).remove(List.of("repeat")));
     }
-    return copies;
+    return List.copyOf(copies);
   }
 
   private static Scenario read(Path file, String name, String kind) throws IOException {

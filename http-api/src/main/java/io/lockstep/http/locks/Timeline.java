@@ -2,7 +2,6 @@ package io.lockstep.http.locks;
 
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Times;
-import io.lockstep.kv.watch.LockTimes.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.BitSet;
 import java.util.SortedMap;
@@ -56,12 +55,11 @@ final class Timeline implements SpanScan.Report {
       lane.grants++;
       mark(lane.holds, span.waitEndMillis(), end);
     }
-    if (span.outcome() == Outcome.EXPIRED) {
-      mark(lane.expired, end, end);
-    } else if (span.outcome() == Outcome.FORCED) {
-      mark(lane.forced, end, end);
-    } else if (span.outcome() == Outcome.DEADLOCK) {
-      mark(lane.deadlocks, end, end);
+    switch (span.outcome()) {
+      case EXPIRED -> mark(lane.expired, end, end);
+      case FORCED -> mark(lane.forced, end, end);
+      case DEADLOCK -> mark(lane.deadlocks, end, end);
+      case null, default -> {}
     }
   }
 

@@ -108,7 +108,7 @@ final class UsageReport {
     for (String user = users.nextKey(); user != null; user = users.nextKey()) {
       all.add(QuotaSubject.user(user));
     }
-    return all;
+    return List.copyOf(all);
   }
 
   private Stream<Row> largestWithoutQuota(Stream<QuotaSubject> subjects) {

@@ -83,10 +83,10 @@ public final class ClusterCheck {
 
   private static ProblemException notKnownYet(String parameter) {
     String detail =
-        "this node has no state yet, so it cannot compare the %s: retry later, or use another node";
+        "this node has no state yet, so it cannot compare the %s: retry later, or use another node"
+            .formatted(parameter);
     return new ProblemException(
-        Problem.of(ProblemCode.NO_LEADER, detail.formatted(parameter))
-            .retryAfter(Problems.jittered()));
+        Problem.of(ProblemCode.NO_LEADER, detail).retryAfter(Problems.jittered()));
   }
 
   private static ProblemException mismatch(String difference) {

@@ -40,7 +40,7 @@ class QueryEncodingTest {
   @RegisterExtension static final LoneNode LONE = LoneNode.standard();
 
   /** The characters that a client does not encode, its encoding of a space, and its charset. */
-  private enum Encoder {
+  enum Encoder {
     PYTHON_URLENCODE("_.-~", "+", StandardCharsets.UTF_8),
     GO_VALUES_ENCODE("-_.~", "+", StandardCharsets.UTF_8),
     JAVA_URL_ENCODER(".-*_", "+", StandardCharsets.UTF_8),

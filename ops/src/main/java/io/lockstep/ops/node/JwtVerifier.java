@@ -103,6 +103,7 @@ final class JwtVerifier implements TokenVerifier {
   }
 
   /** Starts a fetch unless one is running. The result completes when that fetch has ended. */
+  @SuppressWarnings("ReferenceEquality") // A future stands for one fetch.
   CompletableFuture<?> fetch() {
     CompletableFuture<Boolean> next = new CompletableFuture<>();
     CompletableFuture<?> running = lastFetch.updateAndGet(last -> last.isDone() ? next : last);
@@ -140,6 +141,7 @@ final class JwtVerifier implements TokenVerifier {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // A future stands for one fetch.
   public @Nullable CompletableFuture<?> fetchMissingKey(String token) {
     Keys present = keys;
     JWSObject signed =

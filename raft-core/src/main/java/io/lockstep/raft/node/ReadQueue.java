@@ -32,6 +32,7 @@ final class ReadQueue {
     return true;
   }
 
+  @SuppressWarnings("MixedMutabilityReturnType") // An empty queue must not allocate.
   List<ReadCompletion> takeAll() {
     ReadCompletion reader = queue.poll();
     if (reader == null) {

@@ -42,7 +42,7 @@ record CertificatePath(List<X509Certificate> chain, @Nullable X509Certificate au
                 .thenComparing(path -> path.invalidAt(now) == null)
                 .thenComparing(CertificatePath::expires)
                 .thenComparing(path -> path.chain.getFirst().getNotAfter())
-                .thenComparing(path -> path.chain.size()))
+                .thenComparingInt(path -> path.chain.size()))
         .orElseThrow();
   }
 

@@ -185,10 +185,8 @@ final class RaftWorkload implements Workload<Long> {
           new ProposalCompletion<>() {
             private boolean done;
 
-            /**
-             * Marks the call as answered. Returns whether the node's process has ended, in which
-             * case the client does not receive the answer.
-             */
+            // Marks the call as answered. Returns whether the node's process has ended, in which
+            // case the client does not receive the answer.
             private boolean isFromEndedProcess() {
               if (done) {
                 cluster.fail("a proposal is answered once", "number " + command);

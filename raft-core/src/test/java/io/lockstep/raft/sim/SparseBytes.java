@@ -26,6 +26,7 @@ final class SparseBytes {
     return data;
   }
 
+  @SuppressWarnings("ReferenceEquality") // All empty pages share one array.
   void write(int from, byte[] data) {
     int done = 0;
     while (done < data.length) {

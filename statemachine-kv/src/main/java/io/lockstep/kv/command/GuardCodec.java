@@ -86,7 +86,7 @@ final class GuardCodec {
     if (full != needsFullForm(guards)) {
       throw new Malformed("plain guards have the full form");
     }
-    return guards;
+    return List.copyOf(guards);
   }
 
   static void write(ByteWriter out, LockGuard guard, boolean full) {

@@ -65,6 +65,7 @@ public final class SharedGrantExpiries {
       this.grants = grants;
     }
 
+    @SuppressWarnings("ReferenceEquality") // A version is only an identity.
     SortedGrants sorted(Deadlines deadlines) {
       if (grants.isEmpty()) {
         return SortedGrants.NONE;

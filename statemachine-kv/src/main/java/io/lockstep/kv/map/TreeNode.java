@@ -85,6 +85,7 @@ abstract sealed class TreeNode<K, V> permits TreeLeaf, TreeBranch {
    * Returns the width of the left part when this node is split because {@link #put} made it too
    * wide. If the new key is the last one of the map, the left part stays full.
    */
+  @SuppressWarnings("ReferenceEquality") // The node has the very key that was put.
   final int splitAfterPut(K key, boolean rightEdge) {
     return rightEdge && lastKey() == key ? WIDTH_MAX : width() / 2;
   }

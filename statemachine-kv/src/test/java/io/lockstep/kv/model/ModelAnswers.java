@@ -344,11 +344,10 @@ public final class ModelAnswers {
               ? model.leases.missingLeaseFailure(worker.lease())
               : worker.expiringIn(model.leases.expiresIn(worker.lease()));
       case Renewed renewed -> new Renewed(renewed.results().stream().map(this::updated).toList());
-      case TtlKeyPut put -> {
-        yield model.leases.get(put.meta().lease()) == null
-            ? model.leases.missingLeaseFailure(put.meta().lease())
-            : withExpiry(put, model.leases.expiresIn(put.meta().lease()));
-      }
+      case TtlKeyPut put ->
+          model.leases.get(put.meta().lease()) == null
+              ? model.leases.missingLeaseFailure(put.meta().lease())
+              : withExpiry(put, model.leases.expiresIn(put.meta().lease()));
       case TxnDone done ->
           new TxnDone(
               done.then(),

@@ -146,7 +146,7 @@ final class ModelConfirmations {
     return model.waiters.allWaiters().stream()
         .filter(waiter -> waiter.status == Status.CONFIRMING)
         .min(
-            Comparator.comparing((Waiter waiter) -> waiter.confirmingIndex)
+            Comparator.comparingLong((Waiter waiter) -> waiter.confirmingIndex)
                 .thenComparing(waiter -> waiter.ticket))
         .orElse(null);
   }

@@ -332,7 +332,7 @@ public final class ModelLeases {
       Lease first =
           running.values().stream()
               .min(
-                  Comparator.comparing((Lease lease) -> lease.deadline)
+                  Comparator.comparingLong((Lease lease) -> lease.deadline)
                       .thenComparing(lease -> lease.id))
               .orElse(null);
       model.sessions.expireBefore(first);

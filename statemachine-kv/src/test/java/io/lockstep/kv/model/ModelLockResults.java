@@ -158,7 +158,7 @@ public final class ModelLockResults {
   public @Nullable Grant lastDue(Lock lock) {
     return lock.grants.stream()
         .min(
-            Comparator.comparing((Grant grant) -> -model.leases.expiresIn(grant.lease()))
+            Comparator.comparingLong((Grant grant) -> -model.leases.expiresIn(grant.lease()))
                 .thenComparing(Grant::ticket))
         .orElse(null);
   }

@@ -156,7 +156,7 @@ public final class ModelLocks {
     /** Returns the grant with the greatest token. The greatest ticket breaks a tie. */
     public @Nullable Grant latest() {
       return grants.stream()
-          .max(Comparator.comparing(Grant::token).thenComparing(Grant::ticket))
+          .max(Comparator.comparingLong(Grant::token).thenComparing(Grant::ticket))
           .orElse(null);
     }
 
@@ -520,7 +520,7 @@ public final class ModelLocks {
       Lock first =
           byName.values().stream()
               .filter(lock -> lock.delayEnd > 0 && lock.delayEnd < model.now)
-              .min(Comparator.comparing(lock -> lock.delayEnd))
+              .min(Comparator.comparingLong(lock -> lock.delayEnd))
               .orElse(null);
       if (first == null) {
         return;
@@ -550,7 +550,7 @@ public final class ModelLocks {
           byName.values().stream()
               .filter(Lock::idle)
               .sorted(
-                  Comparator.comparing((Lock lock) -> lock.idleSince)
+                  Comparator.comparingLong((Lock lock) -> lock.idleSince)
                       .thenComparing(lock -> lock.name))
               .toList();
       if (idle.isEmpty()) {

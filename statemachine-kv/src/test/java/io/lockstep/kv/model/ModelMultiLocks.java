@@ -92,7 +92,7 @@ final class ModelMultiLocks {
   @Nullable LastBusyLock longestHeld(LockAcquire acquire) {
     return busyLocks(acquire).stream()
         .map(lock -> new LastBusyLock(lock.name, model.locks.results.held(lock, acquire)))
-        .min(Comparator.comparing(refusal -> -refusal.held().retryAfterMillis()))
+        .min(Comparator.comparingLong(refusal -> -refusal.held().retryAfterMillis()))
         .orElse(null);
   }
 

@@ -154,7 +154,7 @@ final class ModelRounds {
         .min(
             Comparator.<Worker, Boolean>comparing(one -> one.isLastResort(now))
                 .thenComparing(one -> !group.givenBackBy(one).isEmpty())
-                .thenComparing(one -> (double) load(one) / one.options.weight())
+                .thenComparingDouble(one -> (double) load(one) / one.options.weight())
                 .thenComparing(one -> one.lease));
   }
 

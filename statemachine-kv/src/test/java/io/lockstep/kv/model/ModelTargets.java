@@ -48,7 +48,7 @@ record ModelTargets(ModelGroup group) {
         waiting.stream().mapToInt(one -> targets.get(one) - group.assignedTo(one)).sum();
     while (sum(limits) - unclaimed > group.count && !limits.equals(targets)) {
       List<Worker> order = new ArrayList<>(group.workers.values());
-      order.sort(Comparator.comparing(worker -> targets.get(worker) - limits.get(worker)));
+      order.sort(Comparator.comparingInt(worker -> targets.get(worker) - limits.get(worker)));
       limits.merge(order.getFirst(), -1, Integer::sum);
     }
     return limits;
@@ -107,9 +107,10 @@ record ModelTargets(ModelGroup group) {
     List<Worker> order = new ArrayList<>(workers);
     order.removeIf(worker -> fractions.get(worker) == 0);
     if (group.ranked) {
-      order.sort(Comparator.comparing(one -> new Digest(0).add(group.name).add(one.name).value()));
+      order.sort(
+          Comparator.comparingLong(one -> new Digest(0).add(group.name).add(one.name).value()));
     }
-    order.sort(Comparator.comparing(worker -> -fractions.get(worker)));
+    order.sort(Comparator.comparingInt(worker -> -fractions.get(worker)));
     if (ranked) {
       List<Worker> winners = order.stream().limit(shards - sum(targets)).toList();
       order.removeIf(worker -> targets.get(worker) == 0);

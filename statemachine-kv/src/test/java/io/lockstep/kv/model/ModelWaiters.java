@@ -38,7 +38,7 @@ public final class ModelWaiters {
   void enqueue(Lock lock, Waiter waiter) {
     lock.queue.add(waiter);
     lock.queue.sort(
-        Comparator.comparing((Waiter queued) -> -queued.acquire.request().priority())
+        Comparator.comparingInt((Waiter queued) -> -queued.acquire.request().priority())
             .thenComparing(queued -> queued.ticket));
     markAlive(waiter.acquire.server());
     model.history.lock(LockChange.QUEUE, lock, lock.latest());
@@ -52,7 +52,7 @@ public final class ModelWaiters {
       if (waiter.requests.size() > 16) {
         waiter.requests.remove(
             waiter.requests.stream()
-                .min(Comparator.comparing(request -> request.endMillis))
+                .min(Comparator.comparingLong(request -> request.endMillis))
                 .orElseThrow());
       }
       waiter.delay = Math.max(waiter.delay, acquire.request().delayMillis());
@@ -163,7 +163,8 @@ public final class ModelWaiters {
     while (true) {
       Waiter first =
           allWaiters().stream()
-              .min(Comparator.comparing(Waiter::deadline).thenComparing(waiter -> waiter.ticket))
+              .min(
+                  Comparator.comparingLong(Waiter::deadline).thenComparing(waiter -> waiter.ticket))
               .orElse(null);
       if (first == null || model.now <= first.deadline()) {
         return;

@@ -40,6 +40,7 @@ final class Remembered<T> {
   }
 
   /** Returns a random value. Recent values are more likely. */
+  @SuppressWarnings("DistinctVarargsChecker") // These are two draws.
   T recent() {
     int size = list.size();
     return list.get(Math.max(random.nextInt(size), random.nextInt(size)));

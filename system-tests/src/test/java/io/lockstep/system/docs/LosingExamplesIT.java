@@ -85,7 +85,7 @@ class LosingExamplesIT {
       globalThis.work = globalThis.writeReport = () => console.log("work");
       """;
 
-  private record Example(String place, String language, String code) {
+  record Example(String place, String language, String code) {
     boolean usesOnlyCurl() {
       return code.contains("curl ") && !TAKES_A_GRANT.matcher(withoutUrls()).find();
     }

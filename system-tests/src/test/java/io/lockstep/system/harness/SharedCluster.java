@@ -53,7 +53,7 @@ public final class SharedCluster implements ParameterResolver, AfterEachCallback
       context
           .getClassDescriptors()
           .sort(
-              Comparator.comparing((ClassDescriptor of) -> size(of.getTestClass()))
+              Comparator.comparingInt((ClassDescriptor of) -> size(of.getTestClass()))
                   .reversed()
                   .thenComparing(of -> of.getTestClass().getName()));
       for (ClassDescriptor test : context.getClassDescriptors()) {

@@ -57,6 +57,7 @@ final class SimulatedCluster {
   }
 
   /** The clock of the machine that restores shows {@code restoreMillis}. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only one change runs at a time.
   void restore(State backup, long restoreMillis, long wallMillis) {
     change(() -> {
       leader = elect(NewEpoch.begin(backup, restoreMillis, 0), wallMillis);

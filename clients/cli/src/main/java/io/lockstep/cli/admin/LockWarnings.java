@@ -48,6 +48,6 @@ public final class LockWarnings {
     if (report.flag("more")) {
       warnings.add("Further locks may have problems. Check again when these are solved.");
     }
-    return warnings;
+    return List.copyOf(warnings);
   }
 }

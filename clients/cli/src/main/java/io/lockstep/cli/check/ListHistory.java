@@ -27,7 +27,7 @@ public record ListHistory(String folder, List<ListTransaction> transactions)
     List<String> lines = new ArrayList<>(List.of("These transactions used lists under " + folder));
     anomaly.transactions().forEach(one -> lines.add(describe(one)));
     lines.addAll(anomaly.sentences());
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static String describe(ListTransaction one) {

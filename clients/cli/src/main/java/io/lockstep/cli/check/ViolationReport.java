@@ -74,6 +74,7 @@ final class ViolationReport {
     return "put " + put.value() + (put.condition() instanceof Condition.Absent ? " if absent" : "");
   }
 
+  @SuppressWarnings("IfChainToSwitch") // The other responses share one text.
   private static String describe(@Nullable Response response) {
     if (response instanceof Response.Found found) {
       return found.value() + " of revision " + found.revision() + ", version " + found.version();

@@ -137,7 +137,7 @@ final class BackupRevert {
     }
     List<List<ImportEntry>> batches = new ArrayList<>(ImportBatches.of(deletions));
     batches.addAll(ImportBatches.of(puts));
-    return batches;
+    return List.copyOf(batches);
   }
 
   private Json submit(List<List<ImportEntry>> batches) {

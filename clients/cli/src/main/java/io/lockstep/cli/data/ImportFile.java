@@ -106,15 +106,11 @@ final class ImportFile {
   }
 
   private void readDocument() throws IOException {
-    JsonToken first = firstToken();
-    if (first == JsonToken.START_ARRAY) {
-      readEntries(ImportFormat.CONSUL);
-    } else if (first == JsonToken.START_OBJECT) {
-      readObject();
-    } else if (first == null) {
-      throw new IllegalArgumentException("the file is empty; " + FORMATS);
-    } else {
-      throw otherText();
+    switch (firstToken()) {
+      case START_ARRAY -> readEntries(ImportFormat.CONSUL);
+      case START_OBJECT -> readObject();
+      case null -> throw new IllegalArgumentException("the file is empty; " + FORMATS);
+      default -> throw otherText();
     }
     if (parser.nextToken() != null) {
       markLine();

@@ -87,7 +87,7 @@ public final class JobCommands {
     }
   }
 
-  private abstract static class OfJob extends ClusterCommand {
+  abstract static class OfJob extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the job.")
     String name = "";
 

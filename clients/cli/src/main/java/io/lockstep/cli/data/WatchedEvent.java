@@ -39,7 +39,7 @@ record WatchedEvent(Json json, String kind) {
       json.fields().putAll(item.fields());
       events.add(new WatchedEvent(json.put("initial", initial ? true : null), kind));
     }
-    return events;
+    return List.copyOf(events);
   }
 
   /** The event for people. */

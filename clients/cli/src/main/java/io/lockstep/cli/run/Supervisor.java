@@ -125,6 +125,7 @@ final class Supervisor {
     return interruption != null;
   }
 
+  @SuppressWarnings("IfChainToSwitch") // handleFailure takes the other events.
   private void handle(Event event) throws IOException {
     if (event instanceof Event.Signal signal) {
       handleSignal(signal);

@@ -98,6 +98,7 @@ final class AccessJson {
         .put("may", permission.verbs().stream().map(Names::of).toList());
   }
 
+  @SuppressWarnings("IfChainToSwitch") // Java 17 has no switch over types.
   private static Json writeScope(Scope scope) {
     if (scope instanceof Scope.Name one) {
       return KeyJson.withName("name", one.name());

@@ -76,6 +76,7 @@ final class CachedValue<T> {
   }
 
   /** Starts a load if none runs and the last one ended this long ago. Returns whether it did. */
+  @SuppressWarnings("ReferenceEquality") // A latch stands for one load.
   boolean refreshIfOlder(Duration age) {
     if (clock.nanos() - loadedAt < age.toNanos()) {
       return false;
@@ -149,6 +150,7 @@ final class CachedValue<T> {
   }
 
   /** Ignores the result of a load that a newer one has replaced, unless there is no value yet. */
+  @SuppressWarnings("ReferenceEquality") // A latch stands for one load.
   private void store(CountDownLatch done, @Nullable T loaded, @Nullable Throwable error) {
     lock.lock();
     try {

@@ -62,7 +62,7 @@ final class Connection {
   private final Socket socket;
   private final DefaultBHttpClientConnection http =
       new DefaultBHttpClientConnection(HTTP) {
-        /** HttpCore calls this when a write fails, but the node's refusal may still be unread. */
+        // HttpCore calls this when a write fails, but the node's refusal may still be unread.
         @Override
         public void close(CloseMode mode) {}
       };

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -134,7 +135,7 @@ final class ConnectionPool {
       } else if (idle.remove(connection)) {
         connection.closeAt(deadline);
         // A connection keeps the certificate with which it was opened.
-        if (connection.tls == tls && connection.isOpen() && connection.isUsable()) {
+        if (Objects.equals(connection.tls, tls) && connection.isOpen() && connection.isUsable()) {
           return connection;
         }
         connection.close();

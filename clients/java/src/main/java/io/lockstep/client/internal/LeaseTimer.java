@@ -90,15 +90,16 @@ final class LeaseTimer {
   }
 
   void check() {
-    State present = state();
-    if (present == State.IN_DOUBT) {
-      String message = subject + " is in doubt, because " + doubtReason() + ". Stop the work.";
-      throw new GrantLostException("grant-in-doubt", Outcome.NOT_APPLIED, 0, message, null);
-    } else if (present == State.LOST) {
-      throw lostError();
-    } else if (present == State.RELEASED) {
-      throw new GrantLostException(
-          "grant-lost", Outcome.NOT_APPLIED, 0, subject + " was released.", null);
+    switch (state()) {
+      case HELD -> {}
+      case IN_DOUBT -> {
+        String message = subject + " is in doubt, because " + doubtReason() + ". Stop the work.";
+        throw new GrantLostException("grant-in-doubt", Outcome.NOT_APPLIED, 0, message, null);
+      }
+      case LOST -> throw lostError();
+      case RELEASED ->
+          throw new GrantLostException(
+              "grant-lost", Outcome.NOT_APPLIED, 0, subject + " was released.", null);
     }
   }
 

@@ -132,7 +132,7 @@ public record PemFile(Path path, String content) {
     if (blocks.isEmpty()) {
       throw invalid(lack);
     }
-    return blocks;
+    return List.copyOf(blocks);
   }
 
   private IllegalArgumentException invalid(String fault) {

@@ -240,7 +240,7 @@ class GrantsIT {
   /** Another length gives another period. */
   @Test
   void laterPeriodIsBusyWhileAnEarlierRunGoesOn() {
-    try (Claim _ = client.once("grants/long", Duration.ofMillis(1_000)).ttl(LONG).claim()) {
+    try (Claim _ = client.once("grants/long", Duration.ofSeconds(1)).ttl(LONG).claim()) {
       Once later = client.once("grants/long", Duration.ofMillis(1_001));
       assertEquals("period-running", code(later::claim));
       client.once("grants/long", "named").claim().close();

@@ -65,7 +65,7 @@ class PortsOfANewClusterIT {
   }
 
   /** The address of the ports with TLS. The plain ports beside them have the other one. */
-  private enum SecureAddress {
+  enum SecureAddress {
     LOOPBACK,
     ALL
   }

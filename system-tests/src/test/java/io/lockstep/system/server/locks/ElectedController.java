@@ -96,7 +96,7 @@ final class ElectedController {
       owned.getOrDefault(assigned.getOrDefault(job, ""), free).add(job);
     }
     List<String> byLoad = new ArrayList<>(workers);
-    byLoad.sort(Comparator.comparing(worker -> -size(owned, worker)));
+    byLoad.sort(Comparator.comparingInt(worker -> -size(owned, worker)));
     SortedMap<String, Integer> shares = new TreeMap<>();
     for (int i = 0; i < byLoad.size(); i++) {
       int share = JOBS / byLoad.size() + (i < JOBS % byLoad.size() ? 1 : 0);
@@ -112,7 +112,7 @@ final class ElectedController {
       String newOwner =
           workers.stream()
               .filter(worker -> size(owned, worker) < shares.getOrDefault(worker, 0))
-              .min(Comparator.comparing(worker -> size(owned, worker)))
+              .min(Comparator.comparingInt(worker -> size(owned, worker)))
               .orElseThrow();
       owned.getOrDefault(newOwner, free).add(job);
       moves.put(job, newOwner);

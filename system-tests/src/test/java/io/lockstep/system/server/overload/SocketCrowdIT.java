@@ -40,7 +40,7 @@ class SocketCrowdIT {
   /** More values than a segment of the log has room for. */
   private static final int VALUES = 28;
 
-  private enum Port {
+  enum Port {
     HTTP_WITH_TLS,
     HTTP,
     ZOOKEEPER_WITH_TLS,
