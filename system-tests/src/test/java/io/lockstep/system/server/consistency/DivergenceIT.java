@@ -9,6 +9,7 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.LeaseBinding;
+import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.snapshot.KvSnapshot;
@@ -162,7 +163,7 @@ class DivergenceIT {
         1,
         state.clusterTimeMillis(),
         EntryKind.COMMAND,
-        RequestCodec.encode(new Request("test", null, other)));
+        RequestCodec.encode(new Request(Principal.LOOPBACK.text(), null, other)));
   }
 
   private static Http.Answer awaitNotServing(TestNodeProcess node) {
