@@ -13,6 +13,7 @@ import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.AccessControl;
 import io.lockstep.http.server.AccessOptions;
 import io.lockstep.http.server.ClusterDirectory;
+import io.lockstep.http.server.Frontend;
 import io.lockstep.http.server.GradualStop;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
@@ -44,7 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The HTTP API of one node. Methods may be called from any thread. */
-public final class HttpService {
+public final class HttpService implements Frontend {
   private static final long GRACE_MILLIS = 3_000;
 
   /** How long a stop waits until the clients of HTTP/2 have read its first GOAWAY. */
@@ -183,10 +184,7 @@ public final class HttpService {
         });
   }
 
-  /**
-   * Tells the other members if a port for clients faces the network. Returns whether it listens
-   * only on loopback. May look up a name.
-   */
+  @Override
   public boolean reportPort(String host) {
     boolean isLoopback = HttpOptions.isLoopback(host);
     if (!isLoopback) {
@@ -314,17 +312,17 @@ public final class HttpService {
         .collect(Collectors.joining());
   }
 
-  /** The event loops for clients, after {@link #start}. Another protocol can run on them too. */
+  @Override
   public List<HttpLoop> loops() {
     return verticles.stream().limit(options.loops()).map(HttpServerVerticle::loop).toList();
   }
 
-  /** The limits, certificates and access control that all protocols of the node share. */
+  @Override
   public ServerContext context() {
     return parts;
   }
 
-  /** Counts the connections of all protocols. */
+  @Override
   public ConnectionLimit connectionLimit() {
     return limits.connections();
   }

@@ -1,6 +1,6 @@
 package io.lockstep.zookeeper;
 
-import io.lockstep.http.HttpService;
+import io.lockstep.http.server.Frontend;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.ServerContext;
 import io.lockstep.http.tls.ClientPortTls;
@@ -21,21 +21,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ZooKeeper's ports of one node. They share the event loops, the limits and the certificates of the
- * HTTP API, and stop with it. Methods may be called from any thread.
+ * ZooKeeper's ports of one node. They use the event loops, the limits and the certificates of the
+ * {@link Frontend}, and stop with it. Methods may be called from any thread.
  */
 public final class ZooKeeperService {
   /** Vert.x gives one free port to all servers with this number. The HTTP API has the number 1. */
   private static final int FREE_PORT_ID = 2;
 
-  private final HttpService http;
+  private final Frontend frontend;
   private final SessionParts parts;
 
   /** Creates the service. It serves nothing before {@link #start}. */
   public ZooKeeperService(
-      HttpService http, Coordinator coordinator, SessionTimeouts timeouts, PortRules rules) {
-    ServerContext context = http.context();
-    this.http = http;
+      Frontend frontend, Coordinator coordinator, SessionTimeouts timeouts, PortRules rules) {
+    ServerContext context = frontend.context();
+    this.frontend = frontend;
     this.parts =
         new SessionParts(
             coordinator,
@@ -49,13 +49,13 @@ public final class ZooKeeperService {
   }
 
   /**
-   * Starts to listen, after the HTTP API has started. Completes with the port, or fails if the node
+   * Starts to listen, after the frontend has started. Completes with the port, or fails if the node
    * cannot listen on it. May be called once.
    *
    * @param port 0 for any free one
    */
   public Future<Integer> start(String host, int port) {
-    return open(host, port, FREE_PORT_ID, http.context().tls());
+    return open(host, port, FREE_PORT_ID, frontend.context().tls());
   }
 
   /** As {@link #start}, for a port without TLS, whatever the HTTP API uses. */
@@ -68,9 +68,9 @@ public final class ZooKeeperService {
         port == 0
             ? SocketAddress.sharedRandomPort(freePortId, host)
             : SocketAddress.inetSocketAddress(port, host);
-    boolean isLoopback = http.reportPort(host);
+    boolean isLoopback = frontend.reportPort(host);
     List<Future<Integer>> ports =
-        http.loops().stream().map(loop -> listen(loop, address, tls, isLoopback)).toList();
+        frontend.loops().stream().map(loop -> listen(loop, address, tls, isLoopback)).toList();
     return Future.all(ports).map(_ -> ports.getFirst().result());
   }
 
@@ -83,7 +83,7 @@ public final class ZooKeeperService {
     Promise<Integer> listening = Promise.promise();
     loop.context()
         .runOnContext(_ ->
-            new PortListener(loop, parts, http.connectionLimit(), tls, isLoopback)
+            new PortListener(loop, parts, frontend.connectionLimit(), tls, isLoopback)
                 .listen(address)
                 .onComplete(listening));
     return listening.future();

@@ -1,6 +1,7 @@
 package io.lockstep.http.tree;
 
 import io.lockstep.http.auth.Caller;
+import io.lockstep.http.auth.DigestIdentity;
 import io.lockstep.http.request.Base64Text;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
@@ -10,10 +11,7 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.raft.bytes.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -59,12 +57,6 @@ public final class TreeCaller {
         : identities;
   }
 
-  /** The identity that ZooKeeper gives to a client with the credentials {@code user:password}. */
-  public static Identity digestOf(String credentials) {
-    String user = credentials.split(":", 2)[0];
-    return new Identity(Identity.DIGEST, user + ":" + sha1(Bytes.utf8(credentials)));
-  }
-
   private static Bytes decode(String encoded) {
     try {
       return Base64Text.decode(encoded);
@@ -81,20 +73,11 @@ public final class TreeCaller {
     if (text.endsWith("\n") || text.startsWith("\uFEFF")) {
       throw bad("contains a line end or a byte-order mark: encode only user:password");
     }
-    Identity digest = digestOf(text);
+    Identity digest = DigestIdentity.of(text);
     if (!fits(digest.id())) {
       throw bad("names a user that is too long for an ACL");
     }
     return digest;
-  }
-
-  private static String sha1(Bytes bytes) {
-    try {
-      return Base64.getEncoder()
-          .encodeToString(MessageDigest.getInstance("SHA-1").digest(bytes.toArray()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   private static boolean fits(String id) {

@@ -1,7 +1,7 @@
 package io.lockstep.zookeeper.session;
 
 import io.lockstep.http.auth.BearerToken;
-import io.lockstep.http.tree.TreeCaller;
+import io.lockstep.http.auth.DigestIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeLimits;
@@ -44,7 +44,7 @@ final class Authentication {
     this.connection = connection;
     this.access = connection.access;
     this.session = session.session();
-    this.digest = TreeCaller.digestOf(credentials);
+    this.digest = DigestIdentity.of(credentials);
     if (BearerToken.parse(credentials.substring(credentials.lastIndexOf(':') + 1)) != null) {
       access.identities.makeRoomForToken(digest);
     }
