@@ -29,6 +29,11 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>compile</scope>
+    </dependency>
     <!-- Only the modules that run a node have it. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>

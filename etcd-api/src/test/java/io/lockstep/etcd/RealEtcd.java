@@ -1,8 +1,8 @@
 package io.lockstep.etcd;
 
 import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.raft.peer.Ports;
+import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

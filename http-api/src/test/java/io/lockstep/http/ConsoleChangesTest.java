@@ -11,7 +11,7 @@ import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.PathProxy;
 import io.lockstep.http.fixture.TestUsers;
-import io.lockstep.http.fixture.Waiting;
+import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;

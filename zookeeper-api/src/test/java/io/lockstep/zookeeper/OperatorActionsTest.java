@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.watch.EventLog;
+import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.access.PortRules;
 import io.lockstep.zookeeper.session.SessionTimeouts;
 import java.io.IOException;

@@ -26,7 +26,7 @@ import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.GrpcClient.Call;
 import io.lockstep.http.fixture.GrpcClient.Status;
 import io.lockstep.http.fixture.LoneNode;
-import io.lockstep.http.fixture.Waiting;
+import io.lockstep.testing.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;

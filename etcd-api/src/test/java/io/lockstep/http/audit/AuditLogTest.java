@@ -10,7 +10,7 @@ import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
-import io.lockstep.http.fixture.Waiting;
+import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;

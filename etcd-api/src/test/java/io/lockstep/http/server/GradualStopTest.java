@@ -11,7 +11,7 @@ import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.Trio;
-import io.lockstep.http.fixture.Waiting;
+import io.lockstep.testing.Waiting;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.ConnectException;

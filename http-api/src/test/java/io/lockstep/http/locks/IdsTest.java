@@ -12,7 +12,7 @@ import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Row;
 import io.lockstep.http.fixture.Trio;
-import io.lockstep.http.fixture.Waiting;
+import io.lockstep.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;

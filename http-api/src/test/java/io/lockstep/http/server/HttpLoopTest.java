@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.connection.UnsentLimit;
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.testing.LogsError;
+import io.lockstep.testing.Waiting;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.TestCertificates;
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.raft.tls.TlsEngine;
 import io.lockstep.raft.tls.TlsSource;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
+import io.lockstep.testing.Waiting;
 import io.vertx.core.Vertx;
 import java.io.FilterOutputStream;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.lockstep.http.fixture.GrantVerifier;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.Waiting;
+import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.auth.PasswordHash;
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
@@ -19,6 +18,7 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.tree.Tree;
+import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.access.SecuredPort.Client;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
+import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.access.SecuredPort.Client;
 import io.lockstep.zookeeper.wire.ClientRequest;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.lockstep.zookeeper.access;
 
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.TestUsers;
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
+import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.ZooKeeperService;
 import io.lockstep.zookeeper.session.SessionTimeouts;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.fixture.Trio;
-import io.lockstep.http.fixture.Waiting;
+import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.wire.OpCode;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -5,8 +5,8 @@ import static io.lockstep.zookeeper.session.TestClient.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.http.fixture.Trio;
-import io.lockstep.http.fixture.Waiting;
 import io.lockstep.kv.command.TreeError;
+import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.access.PortRules;
 import io.lockstep.zookeeper.wire.OpCode;
 import java.util.ArrayList;
