@@ -40,6 +40,7 @@
     <module>raft-core</module>
     <module>statemachine-kv</module>
     <module>service</module>
+    <module>frontend</module>
     <module>http-api</module>
     <module>etcd-api</module>
     <module>zookeeper-api</module>
@@ -220,6 +221,11 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
+        <artifactId>frontend</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.lockstep</groupId>

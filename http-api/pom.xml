@@ -12,7 +12,7 @@
 
   <artifactId>http-api</artifactId>
   <name>Lockstep http-api</name>
-  <description>HTTP/JSON: routes, watch streams, security.</description>
+  <description>The HTTP routes, their description, and the console.</description>
 
   <properties>
     <tests.classes>concurrent</tests.classes>
@@ -22,11 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.lockstep</groupId>
-      <artifactId>service</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>lockstep-parsers</artifactId>
+      <artifactId>frontend</artifactId>
     </dependency>
     <!-- The simulator uses its checker (ADR 26). -->
     <dependency>
@@ -39,18 +35,6 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.webjars</groupId>

@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.lockstep</groupId>
-      <artifactId>http-api</artifactId>
+      <artifactId>frontend</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
@@ -58,6 +58,12 @@
       <groupId>io.lockstep</groupId>
       <artifactId>statemachine-kv</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- The tests run an HttpTestNode, and prepare and read its state through the HTTP routes. -->
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>http-api</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -34,7 +34,7 @@ server_is_outdated() {
   for file in "$server_lib"/*.jar "$home"/ops/target/lockstep-*.tar.gz; do
     [ "$newest" -nt "$file" ] || newest=$file
   done
-  has_newer_source "$newest" pom.xml clients/pom.xml {parsers,raft-core,statemachine-kv,service,http-api,etcd-api,zookeeper-api,ops,clients/java,clients/cli}/{pom.xml,src/main}
+  has_newer_source "$newest" pom.xml clients/pom.xml {parsers,raft-core,statemachine-kv,service,frontend,http-api,etcd-api,zookeeper-api,ops,clients/java,clients/cli}/{pom.xml,src/main}
 }
 
 # Builds a module and those that it needs, up to a phase of Maven. Leaves out the archives.

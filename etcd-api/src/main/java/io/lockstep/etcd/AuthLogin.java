@@ -2,9 +2,9 @@ package io.lockstep.etcd;
 
 import io.lockstep.etcd.proto.AuthenticateRequest;
 import io.lockstep.etcd.proto.AuthenticateResponse;
-import io.lockstep.http.auth.BearerToken;
-import io.lockstep.http.auth.Login;
-import io.lockstep.http.auth.LoginTokens;
+import io.lockstep.frontend.auth.BearerToken;
+import io.lockstep.frontend.auth.Login;
+import io.lockstep.frontend.auth.LoginTokens;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Failure;

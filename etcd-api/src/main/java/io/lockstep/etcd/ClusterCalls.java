@@ -10,7 +10,7 @@ import io.lockstep.etcd.proto.MemberPromoteResponse;
 import io.lockstep.etcd.proto.MemberRemoveRequest;
 import io.lockstep.etcd.proto.MemberRemoveResponse;
 import io.lockstep.etcd.proto.MemberUpdateRequest;
-import io.lockstep.http.cluster.PlainPorts;
+import io.lockstep.frontend.server.PlainPorts;
 import io.lockstep.raft.ChangeOutcome;
 import io.lockstep.raft.ChangeRefusal;
 import io.lockstep.raft.MemberInfo;

@@ -1,6 +1,6 @@
 package io.lockstep.etcd;
 
-import io.lockstep.http.resource.Mutations;
+import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.KeyRange;

@@ -5,9 +5,9 @@ import static io.lockstep.etcd.Conversions.toKeyValue;
 
 import io.lockstep.etcd.proto.LeaderRequest;
 import io.lockstep.etcd.proto.LeaderResponse;
-import io.lockstep.http.watch.CallbackWatch;
-import io.lockstep.http.watch.WatchCallback;
-import io.lockstep.http.watch.WatchQueue;
+import io.lockstep.frontend.watch.CallbackWatch;
+import io.lockstep.frontend.watch.WatchCallback;
+import io.lockstep.frontend.watch.WatchQueue;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.watch.Event;

@@ -1,11 +1,11 @@
 package io.lockstep.etcd;
 
-import io.lockstep.http.auth.FirstUserAdvice;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.Problems;
-import io.lockstep.http.request.QuotaProblems;
-import io.lockstep.http.request.RecoveryProblem;
+import io.lockstep.frontend.auth.FirstUserAdvice;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.Problems;
+import io.lockstep.frontend.request.QuotaProblems;
+import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.service.RequestRefusal;
 

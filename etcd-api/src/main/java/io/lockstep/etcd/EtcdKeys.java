@@ -1,7 +1,7 @@
 package io.lockstep.etcd;
 
-import io.lockstep.http.request.KeyProblems;
-import io.lockstep.http.request.ProblemCode;
+import io.lockstep.frontend.request.KeyProblems;
+import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.raft.bytes.Bytes;
 

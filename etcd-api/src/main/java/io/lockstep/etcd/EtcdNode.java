@@ -1,7 +1,7 @@
 package io.lockstep.etcd;
 
 import io.lockstep.etcd.proto.ResponseHeader;
-import io.lockstep.http.server.ClusterDirectory;
+import io.lockstep.frontend.server.ClusterDirectory;
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.Coordinator;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.lockstep.etcd;
 
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.KeyCondition;

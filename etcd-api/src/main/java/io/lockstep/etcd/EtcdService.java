@@ -1,11 +1,11 @@
 package io.lockstep.etcd;
 
 import com.google.protobuf.Message;
-import io.lockstep.http.cluster.Backups;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.ClusterDirectory;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.watch.WatchHub;
+import io.lockstep.frontend.backup.Backups;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.ClusterDirectory;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.watch.WatchHub;
 import io.lockstep.service.Coordinator;
 
 /** Starts the calls of etcd's API that the transports of one event loop receive. */

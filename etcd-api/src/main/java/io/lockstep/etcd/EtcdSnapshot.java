@@ -2,8 +2,8 @@ package io.lockstep.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.lockstep.etcd.proto.SnapshotResponse;
-import io.lockstep.http.cluster.BackupOutput;
-import io.lockstep.http.server.ResponseStream;
+import io.lockstep.frontend.backup.BackupOutput;
+import io.lockstep.frontend.server.ResponseStream;
 
 /**
  * Streams a backup as etcd's snapshot. The concatenated blobs form a Lockstep backup for {@code

@@ -1,7 +1,7 @@
 package io.lockstep.etcd;
 
 import com.google.protobuf.Message;
-import io.lockstep.http.server.ResponseStream;
+import io.lockstep.frontend.server.ResponseStream;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;

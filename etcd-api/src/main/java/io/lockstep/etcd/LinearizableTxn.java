@@ -2,7 +2,7 @@ package io.lockstep.etcd;
 
 import io.lockstep.etcd.proto.RequestOp;
 import io.lockstep.etcd.proto.TxnRequest;
-import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Result.TxnDone;

@@ -7,7 +7,7 @@ import io.lockstep.etcd.proto.PutResponse;
 import io.lockstep.etcd.proto.ResponseHeader;
 import io.lockstep.etcd.proto.ResponseOp;
 import io.lockstep.etcd.proto.TxnResponse;
-import io.lockstep.http.resource.Mutations;
+import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.kv.command.Result.KeyPut;
 import io.lockstep.kv.command.Result.KeysDeleted;
 import io.lockstep.kv.command.Result.RecordsFound;

@@ -1,8 +1,8 @@
 package io.lockstep.etcd;
 
-import io.lockstep.http.watch.CallbackWatch;
-import io.lockstep.http.watch.WatchCallback;
-import io.lockstep.http.watch.WatchQueue;
+import io.lockstep.frontend.watch.CallbackWatch;
+import io.lockstep.frontend.watch.WatchCallback;
+import io.lockstep.frontend.watch.WatchQueue;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.key.KeySpace;

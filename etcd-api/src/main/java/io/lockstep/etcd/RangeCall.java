@@ -5,7 +5,7 @@ import static io.lockstep.etcd.Conversions.toKeyValue;
 import io.lockstep.etcd.proto.KeyValue;
 import io.lockstep.etcd.proto.RangeRequest;
 import io.lockstep.etcd.proto.RangeResponse;
-import io.lockstep.http.request.Consistency;
+import io.lockstep.frontend.request.Consistency;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyQuery;
 import io.lockstep.kv.command.KeyRecord;

@@ -1,7 +1,7 @@
 package io.lockstep.etcd;
 
 import com.google.protobuf.Message;
-import io.lockstep.http.server.ResponseStream;
+import io.lockstep.frontend.server.ResponseStream;
 
 /**
  * Carries the messages of one call: as JSON for etcd's gateway, or as gRPC. Called only on the

@@ -1,7 +1,7 @@
 package io.lockstep.etcd;
 
 import io.lockstep.etcd.proto.WatchResponse;
-import io.lockstep.http.watch.WatchQueue;
+import io.lockstep.frontend.watch.WatchQueue;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
 import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.server.HttpOptions;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;

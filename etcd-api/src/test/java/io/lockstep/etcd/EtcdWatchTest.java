@@ -3,12 +3,12 @@ package io.lockstep.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.BulkWrites;
 import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
-import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.Command;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;

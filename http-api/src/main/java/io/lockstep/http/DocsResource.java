@@ -1,9 +1,9 @@
 package io.lockstep.http;
 
-import io.lockstep.http.request.HeaderNames;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.HeaderNames;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.server.Exchange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.HashMap;

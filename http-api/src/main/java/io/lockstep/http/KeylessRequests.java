@@ -1,6 +1,6 @@
 package io.lockstep.http;
 
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.server.Exchange;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.lockstep.http;
 
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.server.Exchange;
 
 /** {@code /openapi.json}: the OpenAPI document. */
 public final class OpenApiResource {

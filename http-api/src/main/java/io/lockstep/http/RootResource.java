@@ -1,9 +1,9 @@
 package io.lockstep.http;
 
-import io.lockstep.http.request.HeaderNames;
-import io.lockstep.http.request.KeyFields;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.HeaderNames;
+import io.lockstep.frontend.request.KeyFields;
+import io.lockstep.frontend.resource.AcceptHeader;
+import io.lockstep.frontend.server.Exchange;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 

@@ -1,7 +1,7 @@
 package io.lockstep.http;
 
-import io.lockstep.http.server.ClusterDirectory;
-import io.lockstep.http.server.NodeInfo;
+import io.lockstep.frontend.server.ClusterDirectory;
+import io.lockstep.frontend.server.NodeInfo;
 import io.lockstep.kv.KvView;
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.Coordinator;

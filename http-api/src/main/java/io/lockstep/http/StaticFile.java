@@ -1,9 +1,9 @@
 package io.lockstep.http;
 
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.RequestOutcome;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.RequestOutcome;
+import io.lockstep.frontend.server.Exchange;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

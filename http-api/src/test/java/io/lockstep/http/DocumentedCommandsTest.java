@@ -3,9 +3,9 @@ package io.lockstep.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.server.HttpOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

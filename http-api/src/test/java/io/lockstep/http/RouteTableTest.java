@@ -2,9 +2,9 @@ package io.lockstep.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.frontend.server.HttpLoop;
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.server.HttpLoop;
-import io.lockstep.http.server.HttpOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.lockstep.sim;
 
 import static io.lockstep.sim.ScriptedSystem.MILLI;
 
-import io.lockstep.http.resource.LeaseFields;
+import io.lockstep.frontend.resource.LeaseFields;
 import io.lockstep.kv.TestMachine;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.GrantReference;

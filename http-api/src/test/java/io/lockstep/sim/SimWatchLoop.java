@@ -1,6 +1,6 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.watch.WatchLoop;
+import io.lockstep.frontend.watch.WatchLoop;
 import io.lockstep.raft.node.Loop;
 import io.lockstep.raft.node.NodeClock;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.watch.WatchHub;
+import io.lockstep.frontend.watch.WatchHub;
 import io.lockstep.kv.KvStateMachine;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.SafetyRules;

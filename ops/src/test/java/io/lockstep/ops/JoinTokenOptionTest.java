@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.auth.BearerToken;
+import io.lockstep.frontend.auth.BearerToken;
 import io.lockstep.ops.config.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;

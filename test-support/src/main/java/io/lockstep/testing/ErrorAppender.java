@@ -17,7 +17,7 @@ final class ErrorAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
   /** Tests also run clients and a real ZooKeeper, whose errors are not those of a node. */
   private static final Pattern OF_A_NODE =
       Pattern.compile(
-          "io\\.lockstep\\.(raft|kv|service|http|etcd|zookeeper|ops)"
+          "io\\.lockstep\\.(raft|kv|service|frontend|http|etcd|zookeeper|ops)"
               + "|io\\.(vertx|netty)|net\\.openhft");
 
   static void install() {

@@ -1,11 +1,11 @@
 package io.lockstep.zookeeper;
 
-import io.lockstep.http.accept.AcceptGate;
-import io.lockstep.http.connection.ConnectionLimit;
-import io.lockstep.http.dispatch.Handshakes;
-import io.lockstep.http.server.HttpLoop;
-import io.lockstep.http.tls.ClientIdentity;
-import io.lockstep.http.tls.ClientPortTls;
+import io.lockstep.frontend.accept.AcceptGate;
+import io.lockstep.frontend.connection.ConnectionLimit;
+import io.lockstep.frontend.dispatch.Handshakes;
+import io.lockstep.frontend.server.HttpLoop;
+import io.lockstep.frontend.tls.ClientIdentity;
+import io.lockstep.frontend.tls.ClientPortTls;
 import io.lockstep.raft.peer.TcpKeepAlive;
 import io.lockstep.raft.vertx.VertxInternals;
 import io.lockstep.zookeeper.access.PortRules;

@@ -1,7 +1,7 @@
 package io.lockstep.zookeeper;
 
-import io.lockstep.http.server.HttpLoop;
-import io.lockstep.http.server.LoopTask;
+import io.lockstep.frontend.server.HttpLoop;
+import io.lockstep.frontend.server.LoopTask;
 import io.lockstep.raft.vertx.VertxInternals;
 import io.lockstep.zookeeper.session.ClientLoop;
 import java.util.concurrent.TimeUnit;

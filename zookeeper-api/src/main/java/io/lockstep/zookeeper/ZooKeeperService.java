@@ -1,9 +1,9 @@
 package io.lockstep.zookeeper;
 
-import io.lockstep.http.server.Frontend;
-import io.lockstep.http.server.HttpLoop;
-import io.lockstep.http.server.ServerContext;
-import io.lockstep.http.tls.ClientPortTls;
+import io.lockstep.frontend.server.Frontend;
+import io.lockstep.frontend.server.HttpLoop;
+import io.lockstep.frontend.server.ServerContext;
+import io.lockstep.frontend.tls.ClientPortTls;
 import io.lockstep.service.Coordinator;
 import io.lockstep.zookeeper.access.PortAccess;
 import io.lockstep.zookeeper.access.PortRules;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.access.PortRules;

@@ -17,7 +17,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.lockstep.etcd.EtcdError;
 import io.lockstep.etcd.EtcdException;
 import io.lockstep.etcd.proto.Compare;
-import io.lockstep.http.request.Base64Text;
+import io.lockstep.frontend.request.Base64Text;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.lockstep.etcd.Transport;
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import java.util.Map;

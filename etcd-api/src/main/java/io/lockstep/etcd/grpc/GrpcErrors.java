@@ -2,8 +2,8 @@ package io.lockstep.etcd.grpc;
 
 import io.lockstep.etcd.EtcdError;
 import io.lockstep.etcd.EtcdMethods;
-import io.lockstep.http.auth.FirstUserAdvice;
-import io.lockstep.http.request.Problem;
+import io.lockstep.frontend.auth.FirstUserAdvice;
+import io.lockstep.frontend.request.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 

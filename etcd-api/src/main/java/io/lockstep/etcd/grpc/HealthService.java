@@ -4,7 +4,7 @@ import io.lockstep.etcd.EtcdError;
 import io.lockstep.etcd.proto.HealthCheckRequest;
 import io.lockstep.etcd.proto.HealthCheckResponse;
 import io.lockstep.etcd.proto.HealthCheckResponse.ServingStatus;
-import io.lockstep.http.server.HttpLoop;
+import io.lockstep.frontend.server.HttpLoop;
 import io.lockstep.service.Coordinator;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lockstep.etcd.grpc;
 
 import io.lockstep.etcd.EtcdException;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.server.Exchange;
 import io.vertx.core.http.HttpHeaders;
 import java.util.Locale;
 

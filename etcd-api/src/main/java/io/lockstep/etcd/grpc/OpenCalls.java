@@ -2,7 +2,7 @@ package io.lockstep.etcd.grpc;
 
 import io.lockstep.etcd.EtcdError;
 import io.lockstep.etcd.EtcdException;
-import io.lockstep.http.server.HttpLoop;
+import io.lockstep.frontend.server.HttpLoop;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.RequestRefusal;
 import io.lockstep.service.StepwiseWalk;

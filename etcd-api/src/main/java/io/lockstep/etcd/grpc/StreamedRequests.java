@@ -5,9 +5,9 @@ import io.lockstep.etcd.EtcdError;
 import io.lockstep.etcd.EtcdException;
 import io.lockstep.etcd.RequestStream;
 import io.lockstep.etcd.proto.WatchRequest;
-import io.lockstep.http.connection.BodyListener;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.RequestMemory;
+import io.lockstep.frontend.connection.BodyListener;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.RequestMemory;
 import io.vertx.core.buffer.Buffer;
 
 /**

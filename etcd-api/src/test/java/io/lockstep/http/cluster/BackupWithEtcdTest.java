@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.raft.spi.SnapshotSource;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.frontend.server.HttpOptions;
+import io.lockstep.frontend.server.HttpOptions.Sizes;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestUsers;
-import io.lockstep.http.server.HttpOptions;
-import io.lockstep.http.server.HttpOptions.Sizes;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.CoordinatorOptions;
 import io.lockstep.testing.Group;

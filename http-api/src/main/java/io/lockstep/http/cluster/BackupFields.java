@@ -1,8 +1,8 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Times;
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.BackupSchedule;

@@ -1,11 +1,13 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.ClusterDirectory;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.ResponseStream;
+import io.lockstep.frontend.backup.BackupOutput;
+import io.lockstep.frontend.backup.Backups;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.resource.AcceptHeader;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.ClusterDirectory;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.ResponseStream;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;

@@ -1,14 +1,15 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.auth.NetworkExposure;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.RequestOutcome;
-import io.lockstep.http.request.Times;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.server.ClusterDirectory;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.auth.NetworkExposure;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.RequestOutcome;
+import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.resource.AcceptHeader;
+import io.lockstep.frontend.server.ClusterDirectory;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.PlainPorts;
 import io.lockstep.kv.KvMetrics;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;

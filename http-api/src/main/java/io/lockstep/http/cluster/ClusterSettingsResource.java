@@ -1,10 +1,10 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.server.ClusterDirectory;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.server.ClusterDirectory;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Zones;
 import io.lockstep.raft.Membership;

@@ -1,8 +1,8 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.RecoveryProblem;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.RecoveryProblem;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.RecoveryStatus;

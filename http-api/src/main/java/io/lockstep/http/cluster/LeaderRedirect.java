@@ -1,9 +1,10 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.Query;
-import io.lockstep.http.request.Target;
-import io.lockstep.http.server.ClusterDirectory;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.request.Target;
+import io.lockstep.frontend.server.ClusterDirectory;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.PlainPorts;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.service.Coordinator;

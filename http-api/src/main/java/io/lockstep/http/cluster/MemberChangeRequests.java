@@ -1,10 +1,10 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.MembershipProblems;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.Problems;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.MembershipProblems;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.Problems;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;

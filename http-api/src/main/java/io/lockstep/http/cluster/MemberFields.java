@@ -1,7 +1,7 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.ClusterDirectory;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.server.ClusterDirectory;
 import io.lockstep.kv.member.MemberTable;
 import io.lockstep.raft.Learner;
 import io.lockstep.raft.MemberInfo;

@@ -1,12 +1,12 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.server.ClusterDirectory;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.server.ClusterDirectory;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.raft.ChangeOutcome;
 import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.MembershipChange;

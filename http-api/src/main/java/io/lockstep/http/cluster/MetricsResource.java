@@ -1,9 +1,9 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.RequestOutcome;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.RequestOutcome;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;

@@ -1,6 +1,6 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.PredecessorMember;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.service.ClientLoad;
 import io.lockstep.service.FileShortage;
 import io.lockstep.service.MemberReport;

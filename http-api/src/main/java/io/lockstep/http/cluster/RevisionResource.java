@@ -1,8 +1,8 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Command.RaiseRevision;
 
 /** {@code POST /v1/cluster/revision}: raises the cluster's revision. */

@@ -1,14 +1,14 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.Problem.Member;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.RecoveryProblem;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.Problem.Member;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.RecoveryProblem;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;

@@ -1,10 +1,10 @@
 package io.lockstep.http.keys;
 
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.KeyFields;
+import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.http.keys.ChangeQuery.Position;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.KeyFields;
-import io.lockstep.http.request.Times;
-import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.EventLog;

@@ -1,8 +1,8 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.Digits;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Digits;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.EventLog;
 import java.util.Locale;

@@ -1,14 +1,14 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.Conditions;
-import io.lockstep.http.request.GuardHeaders;
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.TimeToLive;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Conditions;
+import io.lockstep.frontend.request.GuardHeaders;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.TimeToLive;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;

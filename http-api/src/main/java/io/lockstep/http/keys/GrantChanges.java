@@ -1,7 +1,7 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.RunHeaders;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.RunHeaders;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;

@@ -1,14 +1,14 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.watch.LongPoll;
-import io.lockstep.http.watch.PollQuery;
-import io.lockstep.http.watch.WatchHub;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.watch.LongPoll;
+import io.lockstep.frontend.watch.PollQuery;
+import io.lockstep.frontend.watch.WatchHub;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Need;

@@ -1,12 +1,12 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.request.TimeParameters;
-import io.lockstep.http.request.Times;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.request.TimeParameters;
+import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 
 /**

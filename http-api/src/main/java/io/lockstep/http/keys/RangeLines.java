@@ -1,11 +1,11 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.HeaderNames;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.ResponseStream;
+import io.lockstep.frontend.request.HeaderNames;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.ResponseStream;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.key.RangePage;

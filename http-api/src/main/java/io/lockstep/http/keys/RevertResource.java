@@ -1,15 +1,15 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.resource.AcceptHeader;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.KeyRange;

@@ -1,12 +1,12 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.GuardHeaders;
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.TimeToLive;
+import io.lockstep.frontend.request.GuardHeaders;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.TimeToLive;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.KeyRange;

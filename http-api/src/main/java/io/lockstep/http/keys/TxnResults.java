@@ -1,10 +1,10 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.LeaseFields;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.LeaseFields;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Operation;

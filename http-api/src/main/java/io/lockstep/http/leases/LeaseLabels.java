@@ -1,11 +1,11 @@
 package io.lockstep.http.leases;
 
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Query;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Query;
 import io.lockstep.kv.command.Label;
 import io.lockstep.kv.lease.LeaseView;
 import io.lockstep.raft.bytes.Bytes;

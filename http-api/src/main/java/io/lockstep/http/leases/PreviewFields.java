@@ -1,6 +1,6 @@
 package io.lockstep.http.leases;
 
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.LeaseId;

@@ -1,11 +1,11 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Durations;
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.TimeToLive;
+import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.resource.TimeToLive;
 import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;

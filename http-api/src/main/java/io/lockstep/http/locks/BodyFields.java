@@ -1,10 +1,10 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Durations;
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
+import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.raft.bytes.Bytes;
 

@@ -1,15 +1,15 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.auth.AccessCheck;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Problems;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.request.Utf8;
-import io.lockstep.http.resource.AnswerTask;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.RequestKeys;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.auth.AccessCheck;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Problems;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.request.Utf8;
+import io.lockstep.frontend.resource.AnswerTask;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.RequestKeys;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockForce;

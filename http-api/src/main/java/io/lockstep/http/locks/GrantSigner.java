@@ -1,13 +1,13 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Problems;
-import io.lockstep.http.server.ClusterDirectory;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.ReadTask;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Problems;
+import io.lockstep.frontend.server.ClusterDirectory;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.ReadTask;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;

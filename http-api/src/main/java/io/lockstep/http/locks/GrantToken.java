@@ -1,6 +1,6 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.ShardName;
 import io.lockstep.kv.lock.GrantView;

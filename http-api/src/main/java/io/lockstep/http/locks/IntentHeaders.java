@@ -1,11 +1,11 @@
 package io.lockstep.http.locks;
 
-import static io.lockstep.http.resource.RunHeaders.bad;
+import static io.lockstep.frontend.resource.RunHeaders.bad;
 
-import io.lockstep.http.request.Digits;
-import io.lockstep.http.request.Durations;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Digits;
+import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Intent;
 import io.lockstep.kv.command.LeaseId;
 import io.vertx.core.http.HttpHeaders;

@@ -1,9 +1,9 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.MemberPublicKey;
 

@@ -1,7 +1,7 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.PageCursor;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.PageCursor;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.LeaseId;

@@ -1,13 +1,13 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.PageCursor;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.PageCursor;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.resource.AcceptHeader;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LockKind;

@@ -1,16 +1,16 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.auth.AccessCheck;
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.AnswerTask;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.RequestKeys;
-import io.lockstep.http.resource.RunHeaders;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.ReadTask;
+import io.lockstep.frontend.auth.AccessCheck;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.resource.AnswerTask;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.RequestKeys;
+import io.lockstep.frontend.resource.RunHeaders;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.ReadTask;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.CommandTraits;

@@ -1,7 +1,7 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.Keys;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.Keys;
 import io.lockstep.kv.Listings;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.HolderInfo;

@@ -1,8 +1,8 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Durations;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Query;
+import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Query;
 import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;

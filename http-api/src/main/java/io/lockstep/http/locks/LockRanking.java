@@ -1,7 +1,7 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Query;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.lock.Lock;

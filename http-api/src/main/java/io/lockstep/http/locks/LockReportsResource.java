@@ -1,10 +1,10 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.request.TimeParameters;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.request.TimeParameters;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.service.Coordinator;

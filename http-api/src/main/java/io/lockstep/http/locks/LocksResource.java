@@ -1,14 +1,14 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.watch.PollQuery;
-import io.lockstep.http.watch.WatchHub;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.resource.AcceptHeader;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.watch.PollQuery;
+import io.lockstep.frontend.watch.WatchHub;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;

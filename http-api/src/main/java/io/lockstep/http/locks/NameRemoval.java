@@ -1,8 +1,8 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Result;

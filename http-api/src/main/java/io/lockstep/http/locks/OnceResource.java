@@ -1,16 +1,16 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.Durations;
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.LeaseFields;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.TimeToLive;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.LeaseFields;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.resource.TimeToLive;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;

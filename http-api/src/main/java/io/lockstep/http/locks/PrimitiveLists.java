@@ -1,6 +1,6 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.OncePeriods;

@@ -1,6 +1,6 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Query;
+import io.lockstep.frontend.request.Query;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;

@@ -1,7 +1,7 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.Durations;
-import io.lockstep.http.request.JsonBody;
+import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.JobSchedule;
 import io.lockstep.kv.command.Request;

@@ -1,8 +1,8 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Times;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.lock.Grant;

@@ -1,7 +1,7 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.auth.AccessCheck;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.auth.AccessCheck;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;

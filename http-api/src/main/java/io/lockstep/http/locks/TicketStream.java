@@ -1,13 +1,13 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.AccessProblems;
-import io.lockstep.http.request.HeaderNames;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.Problems;
-import io.lockstep.http.resource.AnswerTask;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.ResponseStream;
+import io.lockstep.frontend.request.AccessProblems;
+import io.lockstep.frontend.request.HeaderNames;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.Problems;
+import io.lockstep.frontend.resource.AnswerTask;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.ResponseStream;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LockName;

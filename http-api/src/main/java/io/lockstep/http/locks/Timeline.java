@@ -1,7 +1,7 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Times;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Times;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.BitSet;
 import java.util.SortedMap;

@@ -1,6 +1,6 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;

@@ -1,6 +1,6 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Comparator;
 import java.util.HashMap;

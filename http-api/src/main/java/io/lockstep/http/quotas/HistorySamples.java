@@ -1,6 +1,6 @@
 package io.lockstep.http.quotas;
 
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LockName;

@@ -1,12 +1,12 @@
 package io.lockstep.http.quotas;
 
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.http.users.AccessChanges;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Quota;

@@ -1,7 +1,7 @@
 package io.lockstep.http.quotas;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.NodeQuotas;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.server.NodeQuotas;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.Usage;

@@ -1,12 +1,12 @@
 package io.lockstep.http.quotas;
 
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.Keys;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.NodeQuotas;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.NodeQuotas;
 import io.lockstep.kv.KvView;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package io.lockstep.http.shards;
 
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Problems;
+import io.lockstep.frontend.resource.ListResponse;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.http.locks.ListPage;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Problems;
-import io.lockstep.http.resource.ListResponse;
-import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LeaseId;

@@ -1,15 +1,15 @@
 package io.lockstep.http.shards;
 
+import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.LeaseFields;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.resource.TimeToLive;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.http.locks.BodyFields;
 import io.lockstep.http.locks.GrantSigner;
-import io.lockstep.http.request.Durations;
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.LeaseFields;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.resource.TimeToLive;
-import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.FailedShard;
 import io.lockstep.kv.command.FieldCodec;

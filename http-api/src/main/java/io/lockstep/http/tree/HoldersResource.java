@@ -1,7 +1,7 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.tree.ChildCursor;

@@ -1,6 +1,6 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.request.JsonBody;
+import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.ImportBatch;

@@ -1,9 +1,9 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.cluster.PlainPorts;
-import io.lockstep.http.request.ImportProblems;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.ImportProblems;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.server.Exchange;
+import io.lockstep.frontend.server.PlainPorts;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.apply.ImportCheck;

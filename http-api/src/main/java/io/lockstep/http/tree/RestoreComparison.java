@@ -1,6 +1,6 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.kv.access.TreeAccess.Action;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.ZnodeRestore;

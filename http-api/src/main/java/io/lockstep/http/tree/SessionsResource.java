@@ -1,12 +1,12 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Problems;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Problems;
+import io.lockstep.frontend.resource.AcceptHeader;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Need;

@@ -1,9 +1,9 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.tree.ChildCursor;
 import io.lockstep.kv.tree.SubtreeSize;

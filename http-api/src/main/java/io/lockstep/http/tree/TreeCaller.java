@@ -1,13 +1,13 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.auth.Caller;
-import io.lockstep.http.auth.DigestIdentity;
-import io.lockstep.http.request.Base64Text;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Utf8;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.auth.Caller;
+import io.lockstep.frontend.auth.DigestIdentity;
+import io.lockstep.frontend.request.Base64Text;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Utf8;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.raft.bytes.Bytes;

@@ -1,9 +1,9 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.PageCursor;
-import io.lockstep.http.request.Times;
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.PageCursor;
+import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Identity;

@@ -1,14 +1,14 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.auth.AccessCheck;
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.AcceptHeader;
-import io.lockstep.http.resource.ListResponse;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.auth.AccessCheck;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.resource.AcceptHeader;
+import io.lockstep.frontend.resource.ListResponse;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.apply.Authorization;

@@ -1,11 +1,11 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.request.PageCursor;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Query;
-import io.lockstep.http.request.Utf8;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.PageCursor;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.request.Utf8;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.tree.ZnodePaths;
 import io.lockstep.raft.bytes.Bytes;

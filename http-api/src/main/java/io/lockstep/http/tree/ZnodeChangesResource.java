@@ -1,10 +1,10 @@
 package io.lockstep.http.tree;
 
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.http.keys.ChangePage;
 import io.lockstep.http.keys.ChangeQuery;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.tree.Acl;

@@ -1,7 +1,7 @@
 package io.lockstep.http.tree;
 
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.http.keys.RevertTarget;
-import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.apply.ZnodeRevertPlan;
 import io.lockstep.kv.command.ZnodeRestore;
 import io.lockstep.kv.tree.Znode;

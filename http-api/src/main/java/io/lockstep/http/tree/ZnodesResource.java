@@ -1,8 +1,8 @@
 package io.lockstep.http.tree;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.Stat;
 import io.lockstep.kv.tree.ChildCursor;
 import io.lockstep.kv.tree.SubtreeSize;

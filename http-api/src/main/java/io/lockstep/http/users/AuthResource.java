@@ -1,13 +1,13 @@
 package io.lockstep.http.users;
 
-import io.lockstep.http.auth.NetworkExposure;
-import io.lockstep.http.auth.RefusedRequests;
-import io.lockstep.http.request.AccessProblems;
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.auth.NetworkExposure;
+import io.lockstep.frontend.auth.RefusedRequests;
+import io.lockstep.frontend.request.AccessProblems;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.command.AccessChange;

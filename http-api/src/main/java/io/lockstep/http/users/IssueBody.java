@@ -1,7 +1,7 @@
 package io.lockstep.http.users;
 
-import io.lockstep.http.auth.BearerToken;
-import io.lockstep.http.request.JsonBody;
+import io.lockstep.frontend.auth.BearerToken;
+import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.kv.command.AccessCodec;
 import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.FieldCodec;

@@ -1,6 +1,6 @@
 package io.lockstep.http.users;
 
-import io.lockstep.http.request.JsonBody;
+import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.ObjectKind;

@@ -1,16 +1,16 @@
 package io.lockstep.http.users;
 
-import io.lockstep.http.request.AccessProblems;
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.resource.ListResponse;
-import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Reads;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.frontend.request.AccessProblems;
+import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.resource.ListResponse;
+import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;

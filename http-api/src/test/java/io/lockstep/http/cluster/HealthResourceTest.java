@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.StartingService;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
@@ -11,7 +12,6 @@ import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestProtocols;
 import io.lockstep.http.fixture.Trio;
-import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.Level;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.Ports;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -12,7 +13,6 @@ import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.RawHttpClient.Stream;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.openapi.Contract;
-import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;

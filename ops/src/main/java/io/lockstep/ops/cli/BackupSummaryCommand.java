@@ -1,7 +1,7 @@
 package io.lockstep.ops.cli;
 
-import io.lockstep.http.request.Times;
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.key.KeySpace;

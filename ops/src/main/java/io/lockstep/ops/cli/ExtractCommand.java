@@ -1,8 +1,8 @@
 package io.lockstep.ops.cli;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.Times;
-import io.lockstep.http.resource.Keys;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.resource.Keys;
 import io.lockstep.http.tree.ZnodeRestoreResource;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.KeyRecord;

@@ -1,7 +1,7 @@
 package io.lockstep.ops.cli;
 
-import io.lockstep.http.request.Durations;
-import io.lockstep.http.request.ProblemException;
+import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.ops.config.Address;
 import java.time.Duration;
 import java.util.function.Function;

@@ -1,6 +1,6 @@
 package io.lockstep.ops.cli;
 
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;

@@ -1,6 +1,6 @@
 package io.lockstep.ops.cli;
 
-import io.lockstep.http.request.Sizes;
+import io.lockstep.frontend.request.Sizes;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.ops.config.DataFolder;

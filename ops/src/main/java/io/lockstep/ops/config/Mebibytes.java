@@ -1,6 +1,6 @@
 package io.lockstep.ops.config;
 
-import io.lockstep.http.request.Sizes;
+import io.lockstep.frontend.request.Sizes;
 import io.lockstep.settings.Setting;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;

@@ -1,6 +1,6 @@
 package io.lockstep.ops.metrics;
 
-import io.lockstep.http.request.CycleText;
+import io.lockstep.frontend.request.CycleText;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.LockName;

@@ -1,7 +1,7 @@
 package io.lockstep.ops.metrics;
 
+import io.lockstep.frontend.server.RequestListener;
 import io.lockstep.http.cluster.MetricsPage;
-import io.lockstep.http.server.RequestListener;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Learner;

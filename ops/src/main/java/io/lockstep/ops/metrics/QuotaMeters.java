@@ -1,6 +1,6 @@
 package io.lockstep.ops.metrics;
 
-import io.lockstep.http.server.NodeQuotas;
+import io.lockstep.frontend.server.NodeQuotas;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;

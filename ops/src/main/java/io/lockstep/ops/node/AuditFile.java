@@ -1,6 +1,6 @@
 package io.lockstep.ops.node;
 
-import io.lockstep.http.audit.AuditLog;
+import io.lockstep.frontend.audit.AuditLog;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;

@@ -2,7 +2,7 @@ package io.lockstep.ops.node;
 
 import static java.util.stream.Collectors.joining;
 
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.Membership;

@@ -1,12 +1,12 @@
 package io.lockstep.ops.node;
 
 import io.lockstep.etcd.port.EtcdProtocol;
+import io.lockstep.frontend.accept.AcceptGate;
+import io.lockstep.frontend.server.AccessOptions;
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.HttpService;
 import io.lockstep.http.StartingService;
-import io.lockstep.http.accept.AcceptGate;
 import io.lockstep.http.locks.KeyRing;
-import io.lockstep.http.server.AccessOptions;
-import io.lockstep.http.server.HttpOptions;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.ErrorMessage;

@@ -1,8 +1,8 @@
 package io.lockstep.ops.node;
 
-import io.lockstep.http.auth.TokenVerifier.Refused;
-import io.lockstep.http.auth.TokenVerifier.Verdict;
-import io.lockstep.http.auth.TokenVerifier.Verified;
+import io.lockstep.frontend.auth.TokenVerifier.Refused;
+import io.lockstep.frontend.auth.TokenVerifier.Verdict;
+import io.lockstep.frontend.auth.TokenVerifier.Verified;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.User;
 import io.lockstep.ops.config.TokenIssuer;

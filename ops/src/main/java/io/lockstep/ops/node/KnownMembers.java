@@ -1,6 +1,6 @@
 package io.lockstep.ops.node;
 
-import io.lockstep.http.server.ClusterDirectory;
+import io.lockstep.frontend.server.ClusterDirectory;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.NodeId;

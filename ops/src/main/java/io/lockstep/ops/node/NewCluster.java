@@ -1,6 +1,6 @@
 package io.lockstep.ops.node;
 
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.primitive.SequenceCounts;
 import io.lockstep.kv.primitive.SequenceFenceTable;

@@ -1,6 +1,6 @@
 package io.lockstep.ops.stall;
 
-import io.lockstep.http.accept.AcceptTransport;
+import io.lockstep.frontend.accept.AcceptTransport;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;

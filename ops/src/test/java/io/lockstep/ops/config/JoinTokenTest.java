@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.auth.BearerToken;
+import io.lockstep.frontend.auth.BearerToken;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import io.lockstep.http.auth.BearerToken;
+import io.lockstep.frontend.auth.BearerToken;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;

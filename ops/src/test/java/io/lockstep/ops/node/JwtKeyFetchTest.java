@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.auth.TokenVerifier.Refused;
-import io.lockstep.http.auth.TokenVerifier.Verified;
+import io.lockstep.frontend.auth.TokenVerifier.Refused;
+import io.lockstep.frontend.auth.TokenVerifier.Verified;
 import io.lockstep.ops.node.MockIssuer.TokenKey;
 import java.io.IOException;
 import java.time.Duration;

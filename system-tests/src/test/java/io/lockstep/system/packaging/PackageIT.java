@@ -45,7 +45,7 @@ class PackageIT {
       Pattern.compile("(?m)^[^:\\s]+:(\\S+):(\\S+)\\n  License: .+\\n  Text: (\\S+)$");
 
   private static final String OWN_MODULE =
-      "(raft-core|statemachine-kv|service|http-api|etcd-api|zookeeper-api|ops"
+      "(raft-core|statemachine-kv|service|frontend|http-api|etcd-api|zookeeper-api|ops"
           + "|lockstep-(client|cli|parsers))-\\d.*";
   private static final String JAR_SUFFIX = "(-native|-linux-\\w+)?\\.jar$";
 

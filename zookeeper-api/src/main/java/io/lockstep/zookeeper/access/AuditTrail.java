@@ -1,11 +1,11 @@
 package io.lockstep.zookeeper.access;
 
-import io.lockstep.http.audit.AuditLines;
-import io.lockstep.http.audit.AuditLog;
-import io.lockstep.http.audit.AuditObjects;
-import io.lockstep.http.auth.RefusedRequests;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.request.RequestOutcome;
+import io.lockstep.frontend.audit.AuditLines;
+import io.lockstep.frontend.audit.AuditLog;
+import io.lockstep.frontend.audit.AuditObjects;
+import io.lockstep.frontend.auth.RefusedRequests;
+import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.RequestOutcome;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.access.TreeAccess.Action;

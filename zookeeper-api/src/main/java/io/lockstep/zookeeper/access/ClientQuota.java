@@ -1,7 +1,7 @@
 package io.lockstep.zookeeper.access;
 
-import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.server.NodeQuotas;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.server.NodeQuotas;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;

@@ -1,9 +1,9 @@
 package io.lockstep.zookeeper.access;
 
-import io.lockstep.http.auth.Caller;
-import io.lockstep.http.auth.Login;
-import io.lockstep.http.auth.Permissions;
-import io.lockstep.http.tls.ClientIdentity;
+import io.lockstep.frontend.auth.Caller;
+import io.lockstep.frontend.auth.Login;
+import io.lockstep.frontend.auth.Permissions;
+import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AuthMode;

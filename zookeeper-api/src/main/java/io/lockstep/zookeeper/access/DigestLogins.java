@@ -1,9 +1,9 @@
 package io.lockstep.zookeeper.access;
 
-import io.lockstep.http.auth.BearerToken;
-import io.lockstep.http.auth.Caller;
-import io.lockstep.http.auth.Login;
-import io.lockstep.http.server.AccessControl;
+import io.lockstep.frontend.auth.BearerToken;
+import io.lockstep.frontend.auth.Caller;
+import io.lockstep.frontend.auth.Login;
+import io.lockstep.frontend.server.AccessControl;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.User;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.lockstep.zookeeper.access;
 
-import io.lockstep.http.audit.AuditLog;
-import io.lockstep.http.server.AccessControl;
+import io.lockstep.frontend.audit.AuditLog;
+import io.lockstep.frontend.server.AccessControl;
 import io.lockstep.service.Coordinator;
 import org.jspecify.annotations.Nullable;
 

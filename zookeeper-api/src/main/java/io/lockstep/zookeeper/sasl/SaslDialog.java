@@ -1,6 +1,6 @@
 package io.lockstep.zookeeper.sasl;
 
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;

@@ -1,7 +1,7 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.auth.BearerToken;
-import io.lockstep.http.auth.DigestIdentity;
+import io.lockstep.frontend.auth.BearerToken;
+import io.lockstep.frontend.auth.DigestIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeLimits;

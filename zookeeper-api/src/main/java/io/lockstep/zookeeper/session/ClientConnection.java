@@ -1,6 +1,6 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.request.RecoveryProblem;
+import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.command.TreeResult;
 import io.lockstep.kv.map.UnloadedException;

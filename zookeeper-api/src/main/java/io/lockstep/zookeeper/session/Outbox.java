@@ -1,6 +1,6 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.connection.UnsentLimit;
+import io.lockstep.frontend.connection.UnsentLimit;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.tls.ClientIdentity;
+import io.lockstep.frontend.tls.ClientIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.request.RecoveryProblem;
+import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;

@@ -1,6 +1,6 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.request.RecoveryProblem;
+import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.SessionRefusal;

@@ -1,8 +1,8 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.auth.Caller;
-import io.lockstep.http.auth.Login;
-import io.lockstep.http.request.Utf8;
+import io.lockstep.frontend.auth.Caller;
+import io.lockstep.frontend.auth.Login;
+import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.Principal;

@@ -1,7 +1,7 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.auth.Caller;
-import io.lockstep.http.tls.ClientIdentity;
+import io.lockstep.frontend.auth.Caller;
+import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.access.TreeAccess.Action;

@@ -1,7 +1,7 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.connection.UnsentLimit;
-import io.lockstep.http.server.RequestMemory;
+import io.lockstep.frontend.connection.UnsentLimit;
+import io.lockstep.frontend.server.RequestMemory;
 import io.lockstep.service.Coordinator;
 import io.lockstep.zookeeper.access.PortAccess;
 

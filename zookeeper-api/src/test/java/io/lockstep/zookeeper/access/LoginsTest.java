@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.auth.BearerToken;
-import io.lockstep.http.auth.PasswordHash;
-import io.lockstep.http.tls.ClientIdentity;
+import io.lockstep.frontend.auth.BearerToken;
+import io.lockstep.frontend.auth.PasswordHash;
+import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.tls.ClientIdentity;
+import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.testing.Waiting;

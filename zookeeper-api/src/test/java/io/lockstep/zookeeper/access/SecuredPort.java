@@ -1,8 +1,8 @@
 package io.lockstep.zookeeper.access;
 
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.TestUsers;
-import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;

@@ -1,9 +1,9 @@
 package io.lockstep.zookeeper.session;
 
-import io.lockstep.http.connection.UnsentLimit;
+import io.lockstep.frontend.connection.UnsentLimit;
+import io.lockstep.frontend.server.HttpOptions;
+import io.lockstep.frontend.server.RequestMemory;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.server.HttpOptions;
-import io.lockstep.http.server.RequestMemory;
 import io.lockstep.zookeeper.access.PortAccess;
 import io.lockstep.zookeeper.access.PortRules;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.lockstep.zookeeper.sim;
 
-import io.lockstep.http.auth.LoginQueue;
-import io.lockstep.http.connection.UnsentLimit;
-import io.lockstep.http.server.AccessControl;
-import io.lockstep.http.server.PasswordWorkers;
-import io.lockstep.http.server.RequestMemory;
+import io.lockstep.frontend.auth.LoginQueue;
+import io.lockstep.frontend.connection.UnsentLimit;
+import io.lockstep.frontend.server.AccessControl;
+import io.lockstep.frontend.server.PasswordWorkers;
+import io.lockstep.frontend.server.RequestMemory;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.raft.node.Loop;
 import io.lockstep.raft.sim.Chance;

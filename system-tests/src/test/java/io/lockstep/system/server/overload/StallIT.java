@@ -28,7 +28,7 @@ class StallIT {
 
   /** A node that only interprets its JSON writer needs long to send a large value. */
   private static final String SLOW_JSON =
-      " -XX:CompileCommand=quiet -XX:CompileCommand=exclude,io.lockstep.http.request.*::*";
+      " -XX:CompileCommand=quiet -XX:CompileCommand=exclude,io.lockstep.frontend.request.*::*";
 
   private static final Pattern REPORT =
       Pattern.compile("thread=clients route=\"GET /v1/kv\" user=anonymous request_id=\\S+\n\tat ");

@@ -1,0 +1,63 @@
+package io.lockstep.frontend.auth;
+
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.kv.KvView;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a refused client of a cluster without users which command lets it in. Nobody can ask an
+ * administrator yet, so the command uses the node's socket. Thread-safe.
+ */
+public final class FirstUserAdvice {
+  private static final String BEGINNING = "this cluster has no users yet";
+  private static final Pattern PLAIN_WORD = Pattern.compile("[\\w@%+=:,./-]+");
+
+  private volatile String socket = "DATA/admin.sock";
+
+  /** Whether the detail of a refusal is this advice. */
+  public static boolean isIn(Problem problem) {
+    return problem.detail().startsWith(BEGINNING);
+  }
+
+  /** Sets the path of the node's socket for administrators. */
+  public void setSocket(Path path) {
+    socket = quoted(path.toAbsolutePath().toString());
+  }
+
+  /** The advice; null if the cluster has users, or does not refuse the client for their lack. */
+  public @Nullable String of(KvView view, Caller client, boolean hasTls) {
+    if (view.access().userCount() > 0
+        || client.hasUnknownToken()
+        || client.principal().isTrusted()
+        || !view.access().isEnforcedFor(client.principal().text())) {
+      return null;
+    }
+    if (client.isAuthenticated()) {
+      return BEGINNING
+          + ". To become its administrator, run this on the node's machine: "
+          + createAdministrator(quoted(client.principal().user()));
+    }
+    if (hasTls) {
+      return BEGINNING
+          + ", and the request has no certificate. Send that of 'lockstep certs user NAME', and run"
+          + " this on the node's machine: "
+          + createAdministrator("NAME");
+    }
+    return BEGINNING
+        + ", and trusts a client without credentials at most at a loopback port, without a proxy."
+        + " On a shared network, create a user and a token (docs/how-to/control-access.md). To let"
+        + " everybody who reaches this port do everything, run this on the node's machine: lockstep"
+        + " auth mode off --socket "
+        + socket;
+  }
+
+  private String createAdministrator(String name) {
+    return "lockstep user put " + name + " --roles root --socket " + socket;
+  }
+
+  private static String quoted(String word) {
+    return PLAIN_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,109 @@
+package io.lockstep.frontend.request;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.lockstep.raft.bytes.Bytes;
+import java.io.IOException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Parses JSON strictly, and explains errors with their position. */
+final class JsonSyntax {
+  /** Bounds the time and memory of parsing. The largest valid body has a fifth as many. */
+  private static final int TOKENS_MAX = 100_000;
+
+  static final JsonMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxNestingDepth(32)
+                          .maxNumberLength(1_000)
+                          .maxNameLength(256)
+                          .maxTokenCount(TOKENS_MAX)
+                          // The size of the body is limited, and each field has a limit of its own.
+                          .maxStringLength(Integer.MAX_VALUE)
+                          .build())
+                  .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                  .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+                  .build())
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
+          .build();
+
+  private static final Pattern UNEXPECTED =
+      Pattern.compile(
+          "^(?:Unexpected character \\(|Unrecognized token |Non-standard token )'(.{1,32})'");
+
+  private JsonSyntax() {}
+
+  /** Parses {@code body}. Throws if it is not valid JSON. */
+  static @Nullable JsonNode read(Bytes body) {
+    if (!Utf8.valid(body)) {
+      // The parser would read some of these bytes as UTF-16 or UTF-32.
+      throw new ProblemException(ProblemCode.BAD_JSON, "the body must be JSON in UTF-8");
+    }
+    try {
+      return MAPPER.readTree(body.toArray());
+    } catch (StreamConstraintsException e) {
+      throw new ProblemException(
+          ProblemCode.BAD_JSON, "the body " + exceededLimit(e) + reasonAndPosition(e));
+    } catch (JsonProcessingException e) {
+      throw new ProblemException(
+          ProblemCode.BAD_JSON, "the body is not valid JSON" + reasonAndPosition(e));
+    } catch (IOException e) {
+      throw new ProblemException(ProblemCode.BAD_JSON, "the body is not valid JSON");
+    }
+  }
+
+  /**
+   * The part of the error message that names the exceeded limit. The body may still be valid JSON.
+   */
+  private static String exceededLimit(StreamConstraintsException e) {
+    String message = String.valueOf(e.getOriginalMessage());
+    if (message.contains("nesting depth")) {
+      return "is nested more than 32 levels deep";
+    }
+    if (message.startsWith("Token count")) {
+      return "has more than 100,000 names, values and brackets";
+    }
+    return message.startsWith("Number")
+        ? "has a number of more than 1,000 digits"
+        : "has a name of more than 256 characters";
+  }
+
+  private static String reasonAndPosition(JacksonException e) {
+    String message = String.valueOf(e.getOriginalMessage());
+    String reason =
+        message.startsWith("Duplicate")
+            ? ": a field is given twice"
+            : message.contains("surrogate")
+                ? ": a name contains half of a surrogate pair"
+                : unexpected(message);
+    return e.getLocation() == null
+        ? reason
+        : reason
+            + ", at line "
+            + e.getLocation().getLineNr()
+            + ", column "
+            + e.getLocation().getColumnNr();
+  }
+
+  /** The part of the error message that quotes the unexpected text; empty if that is unknown. */
+  private static String unexpected(String message) {
+    if (message.startsWith("Unexpected end-of-input")) {
+      return ": it ends too early";
+    }
+    Matcher found = UNEXPECTED.matcher(message);
+    return found.find() ? ": '" + Utf8.printable(found.group(1)) + "' is not expected" : "";
+  }
+}

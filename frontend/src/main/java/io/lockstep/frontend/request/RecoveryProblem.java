@@ -1,0 +1,45 @@
+package io.lockstep.frontend.request;
+
+import io.lockstep.raft.RecoveryStatus;
+
+/**
+ * The refusals of a node that lacks a part of its state for now. Clients of every protocol try
+ * another node for them.
+ */
+public final class RecoveryProblem {
+  private static final String ADVICE =
+      ": retry, use another node, or use admin.sock in its data directory";
+
+  /** Says what a node does while {@code KvView.isUnloaded}. */
+  public static final String LOADING = "this node is loading a snapshot";
+
+  /** Describes a node while {@code Coordinator.isBehind}. */
+  public static final String BEHIND = "this node has fallen behind the leader";
+
+  private RecoveryProblem() {}
+
+  /** The refusal of a node that has dropped its keys, znodes and history. */
+  public static Problem loading() {
+    return Problem.of(ProblemCode.OVERLOADED, LOADING + ": use another node, or retry later")
+        .retryAfter(Problems.jittered());
+  }
+
+  /** The refusal of a node that has not recovered its permissions, or migrated its data, yet. */
+  public static Problem of(RecoveryStatus status) {
+    if (status == RecoveryStatus.MIGRATING || status == RecoveryStatus.SETTING_UP) {
+      return Problem.of(ProblemCode.NO_LEADER, status.reason()).retryAfter(Problems.jittered());
+    }
+    String needsLeader = status == RecoveryStatus.REPLAYING ? "" : Problems.IF_NO_MAJORITY;
+    return Problem.of(ProblemCode.NO_LEADER, status.reason() + ADVICE + needsLeader)
+        .retryAfter(Problems.jittered());
+  }
+
+  /** Whether this class has created {@code problem}. */
+  public static boolean matches(Problem problem) {
+    return problem.detail().contains(ADVICE)
+        || problem.detail().startsWith(LOADING)
+        || problem.detail().startsWith(BEHIND)
+        || problem.detail().equals(RecoveryStatus.MIGRATING.reason())
+        || problem.detail().equals(RecoveryStatus.SETTING_UP.reason());
+  }
+}

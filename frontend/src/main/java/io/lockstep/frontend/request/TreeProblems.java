@@ -1,0 +1,42 @@
+package io.lockstep.frontend.request;
+
+import io.lockstep.kv.command.TreeError;
+
+/** Describes why an edit of nodes has failed. */
+final class TreeProblems {
+  private TreeProblems() {}
+
+  static Problem of(TreeError error) {
+    return switch (error) {
+      case NO_NODE ->
+          Problem.of(
+              ProblemCode.NODE_NOT_FOUND, "the node or its parent does not exist: create it");
+      case NO_AUTH ->
+          Problem.of(
+              ProblemCode.ACL_DENIED,
+              "an ACL forbids the change: send digest credentials in the header Lockstep-Digest, or"
+                  + " ask an administrator");
+      case NODE_EXISTS ->
+          Problem.of(ProblemCode.NODE_EXISTS, "the node exists: set its data instead");
+      case BAD_VERSION ->
+          Problem.of(ProblemCode.NODE_CHANGED, "a node has changed meanwhile: read it again");
+      case NOT_EMPTY ->
+          Problem.of(ProblemCode.NODE_NOT_EMPTY, "the node has children: delete its subtree");
+      case NO_CHILDREN_FOR_EPHEMERALS ->
+          Problem.of(
+              ProblemCode.NODE_EPHEMERAL,
+              "an ephemeral node takes no children, and only its session can change it: stop its"
+                  + " client, or remove the session");
+      case INVALID_ACL ->
+          JsonBody.bad(
+                  "acl",
+                  "needs 1 to 256 valid entries of the schemes world, auth, digest, ip, x509 and"
+                      + " sasl")
+              .problem();
+      case BAD_ARGUMENTS, QUOTA_EXCEEDED ->
+          Problem.of(
+              ProblemCode.NOT_ALLOWED,
+              "the root and ZooKeeper's own nodes must stay: name another path");
+    };
+  }
+}

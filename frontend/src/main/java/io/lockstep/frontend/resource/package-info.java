@@ -1,0 +1,5 @@
+/** Routing, and the code that all resources share: reads, writes and common parameters. */
+@NullMarked
+package io.lockstep.frontend.resource;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,101 @@
+package io.lockstep.frontend.server;
+
+import io.lockstep.frontend.auth.FirstUserAdvice;
+import io.lockstep.frontend.auth.Permissions;
+import io.lockstep.frontend.auth.RefusedRequests;
+import io.lockstep.frontend.auth.TokenVerifier;
+import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Problems;
+import io.lockstep.kv.KvView;
+import io.lockstep.raft.RecoveryStatus;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.RequestRefusal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects that the access checks of all loops share. Each request has its own {@link
+ * RequestIdentity}, {@link RequestAccess}, {@link RequestQuota}, {@link StreamAccess} and {@link
+ * AuditRecord}.
+ */
+public final class AccessControl {
+  private final Coordinator coordinator;
+  private final Authenticator authenticator;
+  private final PasswordWorkers passwordWorkers;
+  private final Permissions permissions;
+  private final RefusedRequests refused = new RefusedRequests();
+  private final FirstUserAdvice firstUserAdvice = new FirstUserAdvice();
+  private final NodeQuotas quotas = new NodeQuotas();
+
+  /**
+   * Creates the access control of a node.
+   *
+   * @param otherTokens verifies tokens from an external issuer; null if there is none
+   */
+  public AccessControl(
+      Coordinator coordinator,
+      @Nullable TokenVerifier otherTokens,
+      PasswordWorkers passwordWorkers) {
+    this.coordinator = coordinator;
+    this.authenticator = new Authenticator(coordinator, otherTokens);
+    this.permissions = new Permissions(coordinator);
+    this.passwordWorkers = passwordWorkers;
+  }
+
+  Coordinator coordinator() {
+    return coordinator;
+  }
+
+  public Authenticator authenticator() {
+    return authenticator;
+  }
+
+  public Permissions permissions() {
+    return permissions;
+  }
+
+  public PasswordWorkers passwordWorkers() {
+    return passwordWorkers;
+  }
+
+  /** The requests that were refused, or would be refused if permissions were enforced. */
+  public RefusedRequests refused() {
+    return refused;
+  }
+
+  public FirstUserAdvice firstUserAdvice() {
+    return firstUserAdvice;
+  }
+
+  public NodeQuotas quotas() {
+    return quotas;
+  }
+
+  RecoveryStatus recovery() {
+    return coordinator.recovery();
+  }
+
+  /** The current state of this node. */
+  public KvView view() {
+    return coordinator.view();
+  }
+
+  /** Whether the current state of this node enforces permissions, at least for some clients. */
+  public boolean isEnforced() {
+    return coordinator.view().access().mode().enforces();
+  }
+
+  /** Runs {@code then} when this node has confirmed that its state is current. */
+  void whenCurrent(Exchange exchange, Runnable then) {
+    coordinator.read(
+        exchange.deadlineNanos(0),
+        new ReadTask(exchange) {
+          @Override
+          protected void answered(@Nullable RequestRefusal refusal) {
+            if (refusal != null) {
+              throw new ProblemException(Problems.of(refusal));
+            }
+            then.run();
+          }
+        });
+  }
+}

@@ -1,5 +1,0 @@
-/** Decides when a port takes the next connection from the queue of the kernel. */
-@NullMarked
-package io.lockstep.http.accept;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Credentials: tokens, passwords and logins, and the permissions that a request needs. */
-@NullMarked
-package io.lockstep.http.auth;
-
-import org.jspecify.annotations.NullMarked;

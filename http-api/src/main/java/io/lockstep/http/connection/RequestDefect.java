@@ -1,8 +1,0 @@
-package io.lockstep.http.connection;
-
-/** The reasons for which the head of a request is invalid. */
-public enum RequestDefect {
-  MALFORMED,
-  TARGET_TOO_LONG,
-  HEADERS_TOO_LARGE
-}

@@ -1,5 +1,0 @@
-/** Sockets, and the two protocols on them: HTTP/1.1 and HTTP/2. */
-@NullMarked
-package io.lockstep.http.connection;
-
-import org.jspecify.annotations.NullMarked;

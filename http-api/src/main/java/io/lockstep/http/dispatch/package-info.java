@@ -1,5 +1,0 @@
-/** Accepts connections and requests, and checks them before a resource serves them. */
-@NullMarked
-package io.lockstep.http.dispatch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Routing, and the code that all resources share: reads, writes and common parameters. */
-@NullMarked
-package io.lockstep.http.resource;
-
-import org.jspecify.annotations.NullMarked;

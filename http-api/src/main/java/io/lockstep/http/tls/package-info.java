@@ -1,5 +1,0 @@
-/** TLS on the client port: its certificates, and those of the clients. */
-@NullMarked
-package io.lockstep.http.tls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Watch streams and long polls, as server-sent events or lines of JSON. */
-@NullMarked
-package io.lockstep.http.watch;
-
-import org.jspecify.annotations.NullMarked;
