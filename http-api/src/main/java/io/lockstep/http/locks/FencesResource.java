@@ -28,6 +28,11 @@ public final class FencesResource {
     this.reads = reads;
   }
 
+  /** Writes a page of {@code GET /v1/fences}. */
+  public static void list(ListPage page) {
+    page.write(page.listings.fences(page.from()), token -> page.json.field("token", token));
+  }
+
   public void show(Exchange exchange) {
     exchange.refuseBody();
     Bytes name = Keys.nameOf(exchange);

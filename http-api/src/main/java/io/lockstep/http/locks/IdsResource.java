@@ -29,6 +29,11 @@ public final class IdsResource {
     this.reads = reads;
   }
 
+  /** Writes a page of {@code GET /v1/ids}. */
+  public static void list(ListPage page) {
+    page.write(page.listings.sequences(page.from()), sequence -> write(page.json, sequence));
+  }
+
   /** {@code GET /v1/ids/{name}}. */
   public void show(Exchange exchange) {
     exchange.refuseBody();
@@ -94,7 +99,7 @@ public final class IdsResource {
   }
 
   /** Writes the fields that describe a sequence. */
-  static JsonWriter write(JsonWriter json, Sequence sequence) {
+  private static JsonWriter write(JsonWriter json, Sequence sequence) {
     return write(json, sequence.next(), sequence.max(), sequence.backupNext());
   }
 

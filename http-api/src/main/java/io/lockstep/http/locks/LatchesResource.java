@@ -43,6 +43,17 @@ public final class LatchesResource {
     this.reads = reads;
   }
 
+  /** Writes a page of {@code GET /v1/latches}. */
+  public static void list(ListPage page) {
+    page.write(
+        page.listings.latches(page.from()),
+        latch ->
+            page.json
+                .field("open", latch.open())
+                .field("arrived", latch.arrived().size())
+                .field("parties", latch.parties()));
+  }
+
   public void remove(Exchange exchange) {
     NameRemoval.serve(exchange, mutations, Command.RemoveLatch::new);
   }

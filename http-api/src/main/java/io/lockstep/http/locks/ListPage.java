@@ -117,4 +117,12 @@ public final class ListPage {
   void writeUser(LeaseId lease) {
     LockFields.writeUser(json, listings, lease);
   }
+
+  /** Writes the user and the lease of a holder, and ends the holder's object. */
+  void endHolder(LeaseId lease) {
+    writeUser(lease);
+    json.field("lease", lease.toString())
+        .field("expires_in_ms", listings.expiresInMillis(lease))
+        .end();
+  }
 }

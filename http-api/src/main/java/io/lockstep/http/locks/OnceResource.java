@@ -23,6 +23,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.job.Run;
+import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
@@ -42,6 +43,31 @@ public final class OnceResource {
     this.coordinator = coordinator;
     this.mutations = mutations;
     this.reads = reads;
+  }
+
+  /** Writes a page of {@code GET /v1/once}. */
+  public static void list(ListPage page) {
+    page.write(page.listings.onces(page.from()), once -> writeItem(page, once));
+  }
+
+  private static void writeItem(ListPage page, OncePeriods once) {
+    JsonWriter json = page.json.name("holders").beginArray();
+    MapCursor<Long, Bytes> periods = once.runningTokens().cursor();
+    Bytes period = periods.nextValue();
+    for (int shown = 0; period != null && shown < ListPage.HOLDERS_MAX; shown++) {
+      OncePeriods.Claimed claim = once.running().require(period);
+      json.begin().key("period", period).field("token", claim.token());
+      page.endHolder(claim.lease());
+      period = periods.nextValue();
+    }
+    json.endArray()
+        .field("holder_count", once.running().size())
+        .field("done_count", once.done().size());
+    Long lastDone = once.doneTokens().lastKey();
+    if (lastDone != null) {
+      json.name("last_done").begin().key("period", once.doneTokens().require(lastDone));
+      json.field("token", lastDone).end();
+    }
   }
 
   public void remove(Exchange exchange) {

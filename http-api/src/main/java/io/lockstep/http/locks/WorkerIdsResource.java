@@ -12,8 +12,11 @@ import io.lockstep.frontend.resource.TimeToLive;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 
@@ -22,12 +25,40 @@ import io.lockstep.service.Coordinator;
  * DELETE removes the pool.
  */
 public final class WorkerIdsResource {
+  /** An item of the list shows only holders of worker ids below this number. */
+  private static final int WORKER_IDS_SCANNED_MAX = 4_096;
+
   private final Coordinator coordinator;
   private final Mutations mutations;
 
   public WorkerIdsResource(Coordinator coordinator, Mutations mutations) {
     this.coordinator = coordinator;
     this.mutations = mutations;
+  }
+
+  /** Writes a page of {@code GET /v1/worker-ids}. */
+  public static void list(ListPage page) {
+    page.write(page.listings.pools(page.from()), pool -> writeItem(page, pool));
+  }
+
+  private static void writeItem(ListPage page, WorkerPool pool) {
+    int leased = pool.slots().size() - pool.free().size() - pool.reserved().size();
+    JsonWriter json = page.json.field("bits", pool.bits()).name("holders").beginArray();
+    MapCursor<Integer, WorkerPool.Slot> slots = pool.slots().cursor();
+    int missing = Math.min(leased, ListPage.HOLDERS_MAX);
+    int scanned = 0;
+    var slot = slots.next();
+    for (; slot != null && missing > 0 && scanned < WORKER_IDS_SCANNED_MAX; scanned++) {
+      LeaseId lease = slot.value().lease();
+      if (lease != null) {
+        json.begin().field("id", slot.key());
+        page.endHolder(lease);
+        missing--;
+      }
+      slot = slots.next();
+    }
+    page.countScanned(scanned);
+    json.endArray().field("holder_count", leased).field("quarantined", pool.reserved().size());
   }
 
   public void remove(Exchange exchange) {
