@@ -5,6 +5,7 @@ import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.resource.BodyFields;
 import io.lockstep.frontend.resource.TimeToLive;
 import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.LeaseId;

@@ -7,6 +7,7 @@ import io.lockstep.frontend.request.Problems;
 import io.lockstep.frontend.request.Query;
 import io.lockstep.frontend.request.Utf8;
 import io.lockstep.frontend.resource.AnswerTask;
+import io.lockstep.frontend.resource.BodyFields;
 import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.frontend.resource.RequestKeys;
 import io.lockstep.frontend.server.Exchange;

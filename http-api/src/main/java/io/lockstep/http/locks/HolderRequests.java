@@ -3,6 +3,7 @@ package io.lockstep.http.locks;
 import io.lockstep.frontend.request.Durations;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.resource.BodyFields;
 import io.lockstep.frontend.resource.LeaseFields;
 import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.frontend.resource.TimeToLive;

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Reads the {@link Intent} of a request from its headers. */
-final class IntentHeaders {
+public final class IntentHeaders {
   private static final CharSequence HOLDING = HttpHeaders.createOptimized("Lockstep-Holding");
   private static final CharSequence ON_DEADLOCK =
       HttpHeaders.createOptimized("Lockstep-On-Deadlock");
@@ -23,7 +23,7 @@ final class IntentHeaders {
 
   private IntentHeaders() {}
 
-  static Intent read(Exchange exchange) {
+  public static Intent read(Exchange exchange) {
     return new Intent(holding(exchange), failsOnDeadlock(exchange), maxHoldMillis(exchange));
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListPage {
   /** An item shows at most this many holders. */
-  static final int HOLDERS_MAX = 100;
+  public static final int HOLDERS_MAX = 100;
 
   private static final int SCANNED_MAX = 10_000;
 
@@ -28,8 +28,8 @@ public final class ListPage {
    *
    * @param after the last name that the previous page has scanned; null for the first page
    */
-  record Range(Bytes prefix, @Nullable Bytes after, int limit) {
-    Bytes from() {
+  public record Range(Bytes prefix, @Nullable Bytes after, int limit) {
+    public Bytes from() {
       return after == null || after.compareTo(prefix) < 0
           ? prefix
           : Bytes.wrap(Arrays.copyOf(after.toArray(), after.length() + 1));
@@ -38,7 +38,7 @@ public final class ListPage {
 
   public final JsonWriter json;
   public final KvView view;
-  final Listings listings;
+  public final Listings listings;
 
   /** Whether the client accepts a state of any age. */
   final boolean stale;
@@ -119,7 +119,7 @@ public final class ListPage {
   }
 
   /** Writes the user and the lease of a holder, and ends the holder's object. */
-  void endHolder(LeaseId lease) {
+  public void endHolder(LeaseId lease) {
     writeUser(lease);
     json.field("lease", lease.toString())
         .field("expires_in_ms", listings.expiresInMillis(lease))

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The schedule in the body of a claim or an acquire. */
-record ScheduleFields(DueTime due, Timetable times) {
+public record ScheduleFields(DueTime due, Timetable times) {
   private static final long GRACE_MILLIS_DEFAULT = 600_000;
   private static final long GRACE_MILLIS_MIN = 1_000;
   private static final long GRACE_MILLIS_MAX = 7 * 86_400_000L;
@@ -39,7 +39,7 @@ record ScheduleFields(DueTime due, Timetable times) {
   }
 
   /** Returns null if the body has no schedule. */
-  static @Nullable ScheduleFields read(JsonBody json) {
+  public static @Nullable ScheduleFields read(JsonBody json) {
     String cron = json.text("cron");
     if (cron == null) {
       for (String field : List.of("zone", "grace", "due")) {
@@ -101,7 +101,7 @@ record ScheduleFields(DueTime due, Timetable times) {
    *
    * @param times gives the zone of a time without an offset; null if the offset is required
    */
-  static long millisOf(String field, String text, @Nullable Timetable times) {
+  public static long millisOf(String field, String text, @Nullable Timetable times) {
     String rule = "must be a time such as 2027-03-01T03:00:00+01:00, between 1970 and 2500";
     try {
       String standard =

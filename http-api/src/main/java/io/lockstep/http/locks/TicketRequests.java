@@ -12,6 +12,7 @@ import io.lockstep.frontend.resource.AcceptHeader;
 import io.lockstep.frontend.resource.AnswerTask;
 import io.lockstep.frontend.resource.LeaseFields;
 import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.VisibleNames;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;

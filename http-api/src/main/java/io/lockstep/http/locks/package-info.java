@@ -1,7 +1,4 @@
-/**
- * Locks, elections, semaphores, and the other primitives under {@code /v1}: latches,
- * once-per-period work, fences, sequences and worker ids.
- */
+/** Serves locks, elections and semaphores, their signed grants, and the lists of names. */
 @NullMarked
 package io.lockstep.http.locks;
 

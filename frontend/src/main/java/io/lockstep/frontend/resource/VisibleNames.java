@@ -1,4 +1,4 @@
-package io.lockstep.http.locks;
+package io.lockstep.frontend.resource;
 
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
@@ -15,21 +15,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rights null if the client may see all
  */
-record VisibleNames(@Nullable Rights rights) {
-  static VisibleNames of(Exchange exchange, KvView view) {
+public record VisibleNames(@Nullable Rights rights) {
+  public static VisibleNames of(Exchange exchange, KvView view) {
     Authorization reader = exchange.access().reader(view);
     return new VisibleNames(reader == null ? null : reader.rights());
   }
 
-  boolean mayRead(ObjectKind kind, Bytes name) {
+  public boolean mayRead(ObjectKind kind, Bytes name) {
     return rights == null || rights.allows(kind, Verb.READ, name);
   }
 
-  boolean mayRead(LockName name) {
+  public boolean mayRead(LockName name) {
     return mayRead(ObjectKind.of(name.kind()), name.text());
   }
 
-  boolean mayTake(LockName name) {
+  public boolean mayTake(LockName name) {
     return rights == null || rights.allows(ObjectKind.of(name.kind()), Verb.WRITE, name.text());
   }
 }

@@ -1,4 +1,4 @@
-package io.lockstep.http.locks;
+package io.lockstep.frontend.resource;
 
 import io.lockstep.frontend.request.Durations;
 import io.lockstep.frontend.request.JsonBody;
@@ -15,7 +15,7 @@ public final class BodyFields {
   private BodyFields() {}
 
   /** Reads {@code wait}: how long the client waits for a grant, or for a latch to open. */
-  static long waitMillis(JsonBody json) {
+  public static long waitMillis(JsonBody json) {
     long waitMillis = json.duration("wait", 0);
     if (waitMillis > WAIT_MILLIS_MAX) {
       throw Durations.outOfRange("wait", 0, WAIT_MILLIS_MAX);
@@ -43,7 +43,7 @@ public final class BodyFields {
    * Returns {@code text}. Refuses the request if {@code text} is longer than the state machine can
    * store.
    */
-  static String checkedText(String name, String text) {
+  public static String checkedText(String name, String text) {
     if (Bytes.utf8(text).length() > FieldCodec.TEXT_BYTES_MAX) {
       throw new ProblemException(
           Problem.of(

@@ -1,16 +1,21 @@
-package io.lockstep.http.locks;
+package io.lockstep.http.jobs;
 
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.Durations;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.resource.BodyFields;
 import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.LeaseFields;
 import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.NameRemoval;
 import io.lockstep.frontend.resource.Reads;
 import io.lockstep.frontend.resource.TimeToLive;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.locks.IntentHeaders;
+import io.lockstep.http.locks.ListPage;
+import io.lockstep.http.locks.ScheduleFields;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;

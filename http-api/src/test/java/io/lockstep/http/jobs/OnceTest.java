@@ -1,4 +1,4 @@
-package io.lockstep.http.locks;
+package io.lockstep.http.jobs;
 
 import static io.lockstep.http.fixture.Row.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;

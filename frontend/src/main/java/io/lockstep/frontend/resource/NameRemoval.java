@@ -1,7 +1,5 @@
-package io.lockstep.http.locks;
+package io.lockstep.frontend.resource;
 
-import io.lockstep.frontend.resource.Keys;
-import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;

@@ -1,7 +1,8 @@
-package io.lockstep.http.locks;
+package io.lockstep.http.reports;
 
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.resource.VisibleNames;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LockName;

@@ -1,4 +1,4 @@
-package io.lockstep.http.locks;
+package io.lockstep.http.reports;
 
 import io.lockstep.frontend.request.Query;
 import io.lockstep.kv.KvView;

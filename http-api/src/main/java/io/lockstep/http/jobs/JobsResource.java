@@ -1,4 +1,4 @@
-package io.lockstep.http.locks;
+package io.lockstep.http.jobs;
 
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.JsonBody;
@@ -8,10 +8,15 @@ import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.Query;
 import io.lockstep.frontend.request.Times;
+import io.lockstep.frontend.resource.BodyFields;
 import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.NameRemoval;
 import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.resource.VisibleNames;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.locks.ListPage;
+import io.lockstep.http.locks.ScheduleFields;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.JobName;

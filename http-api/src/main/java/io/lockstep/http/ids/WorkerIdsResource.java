@@ -1,4 +1,4 @@
-package io.lockstep.http.locks;
+package io.lockstep.http.ids;
 
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
@@ -8,8 +8,10 @@ import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.LeaseFields;
 import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.NameRemoval;
 import io.lockstep.frontend.resource.TimeToLive;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.locks.ListPage;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseId;

@@ -1,4 +1,4 @@
-package io.lockstep.http.locks;
+package io.lockstep.http.ids;
 
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.JsonBody;
@@ -7,6 +7,7 @@ import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.frontend.resource.Reads;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.locks.ListPage;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Need;

@@ -1,4 +1,4 @@
-package io.lockstep.http.locks;
+package io.lockstep.http.latches;
 
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.JsonBody;
@@ -8,11 +8,14 @@ import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.request.Problems;
 import io.lockstep.frontend.request.RequestOutcome;
+import io.lockstep.frontend.resource.BodyFields;
 import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.Mutations;
+import io.lockstep.frontend.resource.NameRemoval;
 import io.lockstep.frontend.resource.Reads;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.server.ReadTask;
+import io.lockstep.http.locks.ListPage;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;

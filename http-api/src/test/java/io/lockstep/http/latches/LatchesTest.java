@@ -1,4 +1,4 @@
-package io.lockstep.http.locks;
+package io.lockstep.http.latches;
 
 import static io.lockstep.http.fixture.Row.refused;
 import static io.lockstep.http.fixture.Row.success;
