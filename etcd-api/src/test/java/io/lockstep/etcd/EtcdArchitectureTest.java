@@ -39,6 +39,11 @@ class EtcdArchitectureTest {
   }
 
   @Test
+  void noClassDependsOnAnotherProtocol() {
+    Architecture.never("io.lockstep.http..", "io.lockstep.zookeeper..").check(MAIN);
+  }
+
+  @Test
   void noClassReadsConfigurationCreatesThreadsOrWaitsForAFuture() {
     Architecture.readsNoConfiguration().check(MAIN);
     Architecture.makesNoThreads().check(MAIN);

@@ -39,6 +39,11 @@ class HttpArchitectureTest {
   }
 
   @Test
+  void noClassDependsOnAnotherProtocol() {
+    Architecture.never("io.lockstep.etcd..", "io.lockstep.zookeeper..").check(MAIN);
+  }
+
+  @Test
   void noClassReadsConfigurationCreatesThreadsOrWaitsForAFuture() {
     Architecture.readsNoConfiguration().check(MAIN);
     Architecture.makesNoThreads().check(MAIN);

@@ -37,7 +37,11 @@ class KvArchitectureTest {
 
   @Test
   void noClassUsesAHigherModule() {
-    Architecture.never("io.lockstep.service..", "io.lockstep.http..", "io.lockstep.ops..")
+    Architecture.never(
+            "io.lockstep.service..",
+            "io.lockstep.frontend..",
+            "io.lockstep.http..",
+            "io.lockstep.ops..")
         .check(MAIN);
   }
 

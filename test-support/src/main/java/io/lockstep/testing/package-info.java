@@ -1,4 +1,4 @@
-/** Decides which tests a run includes, reports on the run, and starts JVMs for tests. */
+/** Decides which tests a run includes, reports on the run, starts JVMs and waits for conditions. */
 @NullMarked
 package io.lockstep.testing;
 

@@ -44,6 +44,11 @@ class ZooKeeperArchitectureTest {
   }
 
   @Test
+  void noClassDependsOnAnotherProtocol() {
+    Architecture.never("io.lockstep.http..", "io.lockstep.etcd..").check(MAIN);
+  }
+
+  @Test
   void noClassReadsConfigurationCreatesThreadsOrWaitsForAFuture() {
     Architecture.check(
         MAIN,

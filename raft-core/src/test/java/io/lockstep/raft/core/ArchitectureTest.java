@@ -59,7 +59,11 @@ class ArchitectureTest {
   @Test
   void nothingKnowsAHigherModule() {
     Architecture.never(
-            "io.lockstep.kv..", "io.lockstep.service..", "io.lockstep.http..", "io.lockstep.ops..")
+            "io.lockstep.kv..",
+            "io.lockstep.service..",
+            "io.lockstep.frontend..",
+            "io.lockstep.http..",
+            "io.lockstep.ops..")
         .check(MAIN);
   }
 
