@@ -3,13 +3,14 @@ package io.lockstep.http.openapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.openapi.Description.Operation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Generates the reference page of all operations from the OpenAPI document. */
 final class ReferencePage {
@@ -30,76 +31,97 @@ final class ReferencePage {
           "If-Leader",
           "If-Permit",
           "If-Claim",
-          "If-Shard");
+          "If-Shard",
+          "time_zone",
+          "Lockstep-Result",
+          "Lockstep-Digest");
 
-  /** Statuses that the table of common responses explains. */
-  private static final List<String> COMMON_STATUSES =
-      List.of("307", "400", "401", "403", "406", "408", "413", "414", "415", "431");
-
-  /** Codes of status 422 that the table of common responses explains. */
-  private static final List<String> COMMON_CODES =
-      List.of(
-          "key-length",
-          "name-length",
-          "duration-out-of-range",
-          "request-mismatch",
-          "request-superseded");
+  /** Codes whose cause depends on the operation. The page of errors explains all others. */
+  private static final Set<String> GENERAL_CODES =
+      Set.of(
+          "not-allowed",
+          "too-many-items",
+          "name-not-found",
+          "name-in-use",
+          "member-not-found",
+          "no-such-route");
 
   private static final String INTRODUCTION =
       """
       # HTTP API: operations
 
       This page lists the parameters, fields, statuses and error codes of each operation.
-      [HTTP API](http-api.md) explains the concepts, [errors](errors.md) each error code, and \
-      [limits](../limits.md) the sizes and counts.
-      The examples use `H=http://127.0.0.1:8400`.
-      A key in a path can also be given as `?key_b64=BASE64` on the path without it.
+      [HTTP API](http-api.md) explains the concepts, and [limits](../limits.md) the sizes and \
+      counts.
+      Every node serves the same description as pages at `/docs` and as OpenAPI 3.1 at \
+      `/openapi.json`.
 
-      Every node serves this description as pages at `/docs` and as OpenAPI 3.1 at `/openapi.json`.
+      - The examples use `H=http://127.0.0.1:8400`. An operation has one if its request needs more \
+      than the method and the path.
+      - A key in a path can also be given as `?key_b64=BASE64` on the path without it.
+      - Unless an operation names another cost, a `GET` costs [a read](#get-v1kvkey), and any \
+      other method one log entry. A report on locks also takes time to compute.
 
+      ## Common parameters and headers
+
+      Each operation names those that it accepts.
+
+      | Name | Meaning |
+      | --- | --- |
       """;
 
-  private static final String LAST_COMMON_RESPONSES =
+  private static final String COMMON_RESPONSES =
       """
-      | 422 | `key-length`, `name-length`, `duration-out-of-range`, `request-mismatch`, \
-      `request-superseded` | A key or \
-      name is empty or too long, a duration is out of range, or the `Idempotency-Key` \
-      was used for another request or is superseded. |
-      | 429 | `too-many-connections`, `answers-full`, `prefix-quota-exceeded`, \
-      `user-quota-exceeded`, `rate-limited` | Too many connections are open, a prefix or the user \
-      has reached a limit of its quota, or the \
-      table of stored answers is full and the request has an `Idempotency-Key`. |
-      | 503 | `no-leader`, `overloaded`, `shutting-down`, `diverged`; reads: `too-stale` | This \
-      node cannot serve the request now. Nothing was changed. |
-      | 504 | writes: `outcome-unknown`; reads: `not-confirmed`, `revision-not-reached` | The \
-      outcome of the write is unknown, or the state could not be confirmed in time. |
-      | 507 | `quota-exceeded`, `no-space` | The state has reached its quota, or the disk of the \
-      log is nearly full. Deletes and releases still work. |
+
+      ## Common responses
+
+      An operation has the statuses in its own section, and those of each row that applies to it.
+      "Never" in its section names the exceptions. [Error codes](errors.md) explains each code.
+
+      | Operations | Statuses |
+      | --- | --- |
+      | with `redirect` | 307: send the request to the leader at `Location`. Nothing was changed |
       """;
 
   private final Description description;
+  private final SchemaFields fields;
+  private final Map<String, String> statusOfCode = new HashMap<>();
+  private final ItemList parameters = new ItemList();
+  private final ItemList bodyFields = new ItemList();
+  private final ItemList statuses = new ItemList();
+  private final ItemList responseFields = new ItemList();
   private final StringBuilder page = new StringBuilder();
 
   ReferencePage(Description description) {
     this.description = description;
+    fields = new SchemaFields(description);
+    for (Operation operation : description.operations()) {
+      responses(operation)
+          .forEach((status, response) ->
+              Description.codes(response).forEach(code -> statusOfCode.putIfAbsent(code, status)));
+    }
   }
 
   String text() {
-    page.append(INTRODUCTION).append("## Common parameters and headers\n\n");
-    Map<String, String> common = new LinkedHashMap<>();
-    COMMON.forEach(name -> common.put(name, descriptionOf(name)));
-    table("Name", common);
-    writeCommonResponses();
+    page.append(INTRODUCTION);
+    COMMON.forEach(name -> row(code(name), descriptionOf(name)));
+    page.append(COMMON_RESPONSES);
+    CommonError.ALL.forEach(error -> row(error.scope(), withStatuses(error.codes())));
     for (JsonNode tag : description.document.path("tags")) {
       page.append("\n## ").append(tag.path("description").asText()).append('\n');
       for (Operation operation : description.operations()) {
-        boolean alternativePath = operation.id().endsWith("ByBase64");
-        if (!alternativePath && operation.node().path("tags").path(0).equals(tag.path("name"))) {
+        if (hasSection(operation)
+            && operation.node().path("tags").path(0).equals(tag.path("name"))) {
           write(operation);
         }
       }
     }
     return page.toString();
+  }
+
+  /** The introduction covers the operations that only take their key in base64. */
+  static boolean hasSection(Operation operation) {
+    return !operation.id().endsWith("ByBase64");
   }
 
   /** Returns the description of a parameter from the first operation that has it. */
@@ -112,209 +134,135 @@ final class ReferencePage {
         .orElseThrow();
   }
 
-  /** Writes a table and an empty line, or nothing if there are no rows. */
-  private void table(String heading, Map<String, String> rows) {
-    if (rows.isEmpty()) {
-      return;
-    }
-    page.append("| ").append(heading).append(" | Meaning |\n| --- | --- |\n");
-    rows.forEach((name, meaning) ->
-        page.append("| `").append(name).append("` | ").append(meaning).append(" |\n"));
-    page.append('\n');
-  }
-
-  private void writeCommonResponses() {
-    page.append("## Common responses\n\n| Status | Codes | Meaning |\n| --- | --- | --- |\n");
-    COMMON_STATUSES.forEach(this::writeCommonResponse);
-    page.append(LAST_COMMON_RESPONSES);
-  }
-
-  private void writeCommonResponse(String status) {
-    for (Operation operation : description.operations()) {
-      JsonNode node = operation.node().path("responses").path(status);
-      if (node.has("$ref")) {
-        JsonNode response = description.resolve(node);
-        page.append("| ").append(status).append(" | ").append(codes(response)).append(" | ");
-        page.append(response.path("description").asText()).append(" |\n");
-        return;
-      }
-    }
-  }
-
-  private static String codes(JsonNode response) {
-    return Description.codes(response).stream()
-        .map(code -> "`" + code + "`")
-        .reduce((a, b) -> a + ", " + b)
-        .orElse("");
-  }
-
   private void write(Operation operation) {
     JsonNode node = operation.node();
-    page.append("\n### `").append(operation).append("`\n\n");
-    page.append("**").append(node.path("summary").asText()).append(".** ");
-    page.append(node.path("description").asText().trim()).append("\n\n");
-    parameters(operation);
-    page.append("| Status | Meaning |\n| --- | --- |\n");
-    for (Map.Entry<String, JsonNode> entry : node.path("responses").properties()) {
-      JsonNode response = description.resolve(entry.getValue());
-      if (isOwn(entry.getKey(), response)) {
-        page.append("| ").append(entry.getKey());
-        String codes = codes(response);
-        page.append(codes.isEmpty() ? "" : " " + codes);
-        page.append(" | ").append(response.path("description").asText()).append(" |\n");
-      }
+    boolean isGet = operation.method().equals("GET");
+    String usualCost = isGet ? "Cost: that of a read." : "Cost: one log entry.";
+    String text = node.path("description").asText().strip();
+    if (text.endsWith(usualCost)) {
+      text = text.substring(0, text.length() - usualCost.length()).strip();
     }
-    page.append('\n');
-    if (operation.method().equals("GET")) {
-      Map<String, String> responseFields = new LinkedHashMap<>();
-      JsonNode success = description.response(operation, 200);
-      fields(success.at("/content/application~1json/schema"), "", responseFields);
-      table("Field of the response", responseFields);
+    paragraph("### " + code(operation.toString()));
+    paragraph("**" + node.path("summary").asText() + ".** " + text);
+    writeParameters(operation);
+    list("Body", bodyFields.items(operation, withNamesAsCode(fields.ofBody(operation))));
+    writeStatuses(operation);
+    if (isGet) {
+      Map<String, String> meanings = withNamesAsCode(fields.ofResponse(operation));
+      list("Response fields", responseFields.items(operation, meanings));
     }
-    page.append("```\n").append(curl(operation)).append("\n```\n");
+    writeExample(operation);
   }
 
-  /**
-   * Whether this response is specific to its operation, and not in the table of common responses.
-   */
-  private static boolean isOwn(String status, JsonNode response) {
-    List<String> codes = Description.codes(response);
-    return switch (status) {
-      case "503", "504", "507" -> false;
-      case "422" -> !COMMON_CODES.containsAll(codes);
-      case "429" -> codes.size() > 2;
-      default -> !COMMON_STATUSES.contains(status);
-    };
-  }
-
-  private void parameters(Operation operation) {
+  private void writeParameters(Operation operation) {
     List<String> common = new ArrayList<>();
     Map<String, String> own = new LinkedHashMap<>();
     for (JsonNode parameter : description.parameters(operation)) {
       String name = parameter.path("name").asText();
       if (COMMON.contains(name)) {
-        common.add("`" + name + "`");
+        common.add(name);
       } else if (!parameter.path("in").asText().equals("path")) {
-        own.put(name, parameter.path("description").asText());
+        own.put(code(name), parameter.path("description").asText());
       }
     }
-    table("Parameter", own);
-    Map<String, String> body = new LinkedHashMap<>();
-    JsonNode schema = operation.node().at("/requestBody/content/application~1json/schema");
-    bodyFields(schema, "", body, new HashMap<>());
-    table("Field of the body", body);
+    list("Parameters", parameters.items(operation, own));
     if (!common.isEmpty()) {
-      page.append("Common parameters: ").append(String.join(", ", common)).append(".\n\n");
+      paragraph("[Common parameters](#common-parameters-and-headers): " + codeList(common) + ".");
     }
   }
 
-  /**
-   * Collects all fields of a request body, also the nested ones.
-   *
-   * @param listed the schemas whose fields are in {@code meanings} already, with their field names
-   */
-  private void bodyFields(
-      JsonNode reference,
-      String prefix,
-      Map<String, String> meanings,
-      Map<JsonNode, String> listed) {
-    JsonNode schema = description.resolve(reference);
-    alternatives(schema).forEach(each -> bodyFields(each, prefix, meanings, listed));
-    for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
-      String name = prefix + property.getKey();
-      JsonNode field = description.resolve(property.getValue());
-      JsonNode nested = field.has("items") ? description.resolve(field.path("items")) : field;
-      String first = nested.has("properties") ? listed.putIfAbsent(nested, name) : null;
-      String meaning = meaning(property.getValue());
-      if (first == null) {
-        meanings.putIfAbsent(name, meaning);
-        bodyFields(nested, name + ".", meanings, listed);
-      } else {
-        meanings.putIfAbsent(name, meaning + " The fields are those of `" + first + "`.");
+  /** Writes what the table of common responses does not say about this operation. */
+  private void writeStatuses(Operation operation) {
+    List<String> common = CommonError.codesOf(description, operation);
+    List<String> never = new ArrayList<>(common);
+    Map<String, String> explained = new LinkedHashMap<>();
+    List<String> named = new ArrayList<>();
+    Map<String, JsonNode> responses = responses(operation);
+    responses.remove("307");
+    for (Map.Entry<String, JsonNode> response : responses.entrySet()) {
+      List<String> codes = Description.codes(response.getValue());
+      List<String> own = codes.stream().filter(code -> !common.contains(code)).toList();
+      String name = (response.getKey() + " " + codeList(own)).strip();
+      never.removeAll(codes);
+      if (codes.isEmpty() || own.stream().anyMatch(GENERAL_CODES::contains)) {
+        explained.put(name, response.getValue().path("description").asText());
+      } else if (!own.isEmpty()) {
+        named.add(name);
       }
     }
+    List<String> items = new ArrayList<>(statuses.items(operation, explained));
+    if (!named.isEmpty()) {
+      items.add(String.join("; ", named));
+    }
+    if (!never.isEmpty()) {
+      items.add("Never " + codeList(never));
+    }
+    list("Statuses", items);
   }
 
-  private static List<JsonNode> alternatives(JsonNode schema) {
-    return Stream.of("allOf", "anyOf", "oneOf")
-        .flatMap(keyword -> schema.path(keyword).valueStream())
-        .toList();
-  }
-
-  /** The description of a field. A field without one is described by its type. */
-  private String meaning(JsonNode field) {
-    JsonNode described = field.has("description") ? field : description.resolve(field);
-    if (described.has("description")) {
-      return described.path("description").asText();
+  private void writeExample(Operation operation) {
+    String target = description.example(operation);
+    String body = description.exampleBody(operation);
+    boolean hasBody = !body.isEmpty() && !body.equals("{}");
+    boolean streams = operation.id().startsWith("watch");
+    if (!hasBody && !streams && !target.contains("?")) {
+      return;
     }
-    String type = type(field);
-    String items = description.resolve(field.path("items")).path("description").asText();
-    return (Character.toUpperCase(type.charAt(0)) + type.substring(1) + ". " + items).strip();
-  }
-
-  private String type(JsonNode field) {
-    JsonNode schema = description.resolve(field);
-    if (schema.has("enum")) {
-      return "one of " + join(schema.path("enum"), value -> "`" + value.asText() + "`", ", ");
-    }
-    if (field.path("$ref").asText().endsWith("/Duration")) {
-      return "a duration, such as `\"15s\"`";
-    }
-    if (schema.has("contentEncoding")) {
-      return "bytes in " + schema.path("contentEncoding").asText();
-    }
-    if (schema.has("items")) {
-      return "an array; each item is " + type(schema.path("items"));
-    }
-    JsonNode types = schema.path("type");
-    if (types.isMissingNode()) {
-      return "any JSON value";
-    }
-    return types.isArray() ? join(types, ReferencePage::typeName, " or ") : typeName(types);
-  }
-
-  private static String typeName(JsonNode type) {
-    return switch (type.asText()) {
-      case "boolean" -> "`true` or `false`";
-      case "null" -> "`null`";
-      case "integer", "object", "array" -> "an " + type.asText();
-      default -> "a " + type.asText();
-    };
-  }
-
-  private static String join(JsonNode array, Function<JsonNode, String> text, String separator) {
-    return array.valueStream().map(text).collect(Collectors.joining(separator));
-  }
-
-  /** Collects the fields of a response that have a description, each description once. */
-  private void fields(JsonNode reference, String prefix, Map<String, String> meanings) {
-    JsonNode schema = description.resolve(reference);
-    schema.path("anyOf").forEach(alternative -> fields(alternative, prefix, meanings));
-    for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
-      JsonNode field = property.getValue();
-      String meaning = field.path("description").asText();
-      if (!meaning.isEmpty() && !meanings.containsValue(meaning)) {
-        meanings.putIfAbsent(prefix + property.getKey(), meaning);
-      }
-      String nestedPrefix = prefix + property.getKey() + ".";
-      fields(field.has("items") ? field.path("items") : field, nestedPrefix, meanings);
-    }
-  }
-
-  private String curl(Operation operation) {
-    StringBuilder line = new StringBuilder("curl");
-    if (operation.id().startsWith("watch")) {
-      line.append(" -N");
-    }
+    StringBuilder line = new StringBuilder(streams ? "curl -N" : "curl");
     if (!operation.method().equals("GET")) {
       line.append(" -X ").append(operation.method());
     }
-    String target = description.example(operation);
     line.append(target.contains("?") ? " \"$H" + target + "\"" : " $H" + target);
-    String body = description.exampleBody(operation);
-    if (!body.isEmpty() && !body.equals("{}")) {
+    if (hasBody) {
       line.append(body.startsWith("{") ? " -d '" + body + "'" : " -d " + body);
     }
-    return line.toString();
+    paragraph("```\n" + line + "\n```");
+  }
+
+  /** The responses by their status, with references resolved. */
+  private Map<String, JsonNode> responses(Operation operation) {
+    Map<String, JsonNode> responses = new TreeMap<>();
+    for (Map.Entry<String, JsonNode> entry : operation.node().path("responses").properties()) {
+      responses.put(entry.getKey(), description.resolve(entry.getValue()));
+    }
+    return responses;
+  }
+
+  private String withStatuses(List<String> codes) {
+    Map<String, List<String>> byStatus =
+        codes.stream()
+            .collect(Collectors.groupingBy(statusOfCode::get, TreeMap::new, Collectors.toList()));
+    return byStatus.entrySet().stream()
+        .map(status -> status.getKey() + " " + codeList(status.getValue()))
+        .collect(Collectors.joining("; "));
+  }
+
+  private void row(String first, String second) {
+    page.append("| ").append(first).append(" | ").append(second).append(" |\n");
+  }
+
+  /** Writes a list below its title, or nothing if there are no items. */
+  private void list(String title, List<String> items) {
+    if (!items.isEmpty()) {
+      paragraph(title + ":\n\n- " + String.join("\n- ", items));
+    }
+  }
+
+  private void paragraph(String text) {
+    page.append('\n').append(text).append('\n');
+  }
+
+  private static Map<String, String> withNamesAsCode(Map<String, String> meanings) {
+    Map<String, String> renamed = new LinkedHashMap<>();
+    meanings.forEach((name, meaning) -> renamed.put(code(name), meaning));
+    return renamed;
+  }
+
+  private static String codeList(Collection<String> names) {
+    return names.stream().map(ReferencePage::code).collect(Collectors.joining(", "));
+  }
+
+  private static String code(String text) {
+    return "`" + text + "`";
   }
 }

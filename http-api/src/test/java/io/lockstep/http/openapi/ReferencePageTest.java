@@ -1,17 +1,22 @@
 package io.lockstep.http.openapi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.http.openapi.Description.Operation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,10 +26,14 @@ import org.junit.jupiter.api.Test;
 class ReferencePageTest {
   private static final Path PAGE = Path.of("../docs/reference/http-operations.md");
   private static final Path ERRORS = Path.of("../docs/reference/errors.md");
+  private static final Pattern NAME = Pattern.compile("`(?:[\\w.]+\\.)?([^`]+)`");
+  private static final Pattern STATUS_WITH_CODES = Pattern.compile("(\\d{3}(,? `[^`]+`)*)");
+
+  private final Description description = new Description();
+  private final String page = new ReferencePage(description).text();
 
   @Test
   void pageMatchesTheOpenApiDocument() throws Exception {
-    String page = new ReferencePage(new Description()).text();
     if (Boolean.getBoolean("docs.write")) {
       Files.writeString(PAGE, page);
     }
@@ -32,27 +41,125 @@ class ReferencePageTest {
   }
 
   @Test
-  void eachBodyFieldHasARowInTheSectionOfItsOperation() {
-    Description description = new Description();
-    List<String> sections = List.of(new ReferencePage(description).text().split("\n### "));
-    List<String> missing = new ArrayList<>();
+  void eachSectionNamesExactlyTheParametersOfItsOperationAndLeadsToTheirMeanings() {
+    for (Operation operation : operations()) {
+      Map<String, String> expected = new TreeMap<>();
+      for (JsonNode parameter : description.parameters(operation)) {
+        if (!parameter.path("in").asText().equals("path")) {
+          expected.put(parameter.path("name").asText(), parameter.path("description").asText());
+        }
+      }
+      assertEquals(expected, listedParameters(operation), operation.toString());
+    }
+  }
+
+  @Test
+  void eachSectionExplainsExactlyTheBodyFieldsOfItsOperation() {
     Set<String> checked = new TreeSet<>();
-    for (Description.Operation operation : description.operations()) {
-      String section =
-          sections.stream()
-              .filter(text -> text.startsWith("`" + operation + "`"))
-              .findFirst()
-              .orElse("");
-      for (String field : fieldNames(description, operation.node().path("requestBody"))) {
-        checked.add(field);
-        Pattern row = Pattern.compile("(?m)^\\| `([\\w.]+\\.)?" + field + "` \\| [^ |]");
-        if (!row.matcher(section).find()) {
-          missing.add(operation + " " + field);
+    for (Operation operation : operations()) {
+      Map<String, String> listed = meanings(operation.toString(), "Body");
+      Set<String> expected = fieldNames(description, operation.node().path("requestBody"));
+      assertEquals(expected, listed.keySet(), operation.toString());
+      assertFalse(listed.containsValue(""), operation + " " + listed);
+      checked.addAll(expected);
+    }
+    assertTrue(checked.containsAll(List.of("ttl", "may", "keep_lease")), checked.toString());
+  }
+
+  @Test
+  void sectionAndCommonResponsesGiveExactlyTheStatusesOfEachOperation() {
+    for (Operation operation : operations()) {
+      Set<String> expected = new TreeSet<>();
+      for (Map.Entry<String, JsonNode> entry : operation.node().path("responses").properties()) {
+        expected.add(entry.getKey());
+        Description.codes(description.resolve(entry.getValue()))
+            .forEach(code -> expected.add(entry.getKey() + " " + code));
+      }
+      assertEquals(expected, listedStatuses(operation), operation.toString());
+    }
+  }
+
+  private List<Operation> operations() {
+    return description.operations().stream().filter(ReferencePage::hasSection).toList();
+  }
+
+  private Map<String, String> listedParameters(Operation operation) {
+    Map<String, String> meanings = meanings(operation.toString(), "Parameters");
+    section(operation.toString())
+        .filter(line -> line.startsWith("[Common parameters]"))
+        .flatMap(line -> matches(NAME, line).stream())
+        .forEach(name -> meanings.put(name, commonRow("`" + name + "`")));
+    return meanings;
+  }
+
+  /** Reads the statuses of an operation from the page, each alone and with each of its codes. */
+  private Set<String> listedStatuses(Operation operation) {
+    Set<String> parameters = listedParameters(operation).keySet();
+    List<String> texts = new ArrayList<>(items(operation.toString(), "Statuses"));
+    List<String> never =
+        texts.getLast().startsWith("Never ") ? matches(NAME, texts.removeLast()) : List.of();
+    if (parameters.contains("redirect")) {
+      texts.add(commonRow("with `redirect`"));
+    }
+    CommonError.ALL.stream()
+        .filter(error -> error.covers().test(operation, List.copyOf(parameters)))
+        .forEach(error -> texts.add(commonRow(error.scope())));
+    Set<String> statuses = new TreeSet<>();
+    for (String text : texts) {
+      for (String group : matches(STATUS_WITH_CODES, text.split(": ", 2)[0])) {
+        String status = group.substring(0, 3);
+        List<String> codes = matches(NAME, group);
+        List<String> kept = codes.stream().filter(code -> !never.contains(code)).toList();
+        kept.forEach(code -> statuses.add(status + " " + code));
+        if (codes.isEmpty() || !kept.isEmpty()) {
+          statuses.add(status);
         }
       }
     }
-    assertEquals(List.of(), missing);
-    assertTrue(checked.containsAll(List.of("ttl", "may", "keep_lease")), checked.toString());
+    return statuses;
+  }
+
+  /** Reads a list of a section, and follows its links. A nested field counts by its last name. */
+  private Map<String, String> meanings(String operation, String title) {
+    Map<String, String> meanings = new TreeMap<>();
+    for (String item : items(operation, title)) {
+      String[] parts = item.split(": ", 2);
+      for (String name : matches(NAME, parts[0])) {
+        String meaning =
+            parts[1].startsWith("As in [")
+                ? meanings(matches(NAME, parts[1]).getFirst(), title).getOrDefault(name, "")
+                : parts[1];
+        meanings.put(name, meaning);
+      }
+    }
+    return meanings;
+  }
+
+  /** The items of a list in the section of an operation, without their dashes. */
+  private List<String> items(String operation, String title) {
+    return section(operation)
+        .dropWhile(line -> !line.equals(title + ":"))
+        .skip(2)
+        .takeWhile(line -> !line.isEmpty())
+        .map(line -> line.substring("- ".length()))
+        .toList();
+  }
+
+  private Stream<String> section(String operation) {
+    return page.lines()
+        .dropWhile(line -> !line.equals("### `" + operation + "`"))
+        .skip(1)
+        .takeWhile(line -> !line.startsWith("#"));
+  }
+
+  /** The second cell of a row in the tables at the top of the page. */
+  private String commonRow(String first) {
+    Pattern row = Pattern.compile("(?m)^\\| " + Pattern.quote(first) + " \\| (.*) \\|$");
+    return matches(row, page.substring(0, page.indexOf("\n### "))).getFirst();
+  }
+
+  private static List<String> matches(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(match -> match.group(1)).toList();
   }
 
   /** The names of all properties at any depth below {@code node}. */
