@@ -1,12 +1,17 @@
 package io.lockstep.cli;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.cli.CommandLinePage.Argument;
 import io.lockstep.cli.Commands.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -17,17 +22,16 @@ import picocli.CommandLine.Model.CommandSpec;
 class CommandLinePageTest {
   private static final Path PAGE = Path.of("../../docs/reference/command-line.md");
   private static final String MARK = "-Ddocs.write=true. -->\n";
+  private static final Pattern ITEM = Pattern.compile("- `(.+?)`: (.*)");
+  private static final Pattern POINTER =
+      Pattern.compile("- (?:As for )?\\[`?(.+?)`?]\\(#.+\\): (.*)");
 
-  /** Options, variables, commands in quotes, paths, and words that Markdown would interpret. */
-  private static final Pattern CODE =
-      Pattern.compile(
-          "(?<!\\w)'([^']+)'(?!\\w)|"
-              + "(?<![\\w-])(--[a-z-]+|LOCKSTEP_\\w+|[^\\s(]*[*~<$][^\\s,)]*(?<!\\.))");
+  private final String generated = new CommandLinePage().text();
 
   @Test
-  void pageHasEveryCommandAndOption() throws IOException {
+  void pageMatchesTheHelp() throws IOException {
     String page = Files.readString(PAGE);
-    String expected = page.substring(0, page.indexOf(MARK) + MARK.length()) + generated();
+    String expected = page.substring(0, page.indexOf(MARK) + MARK.length()) + generated;
     if (Boolean.getBoolean("docs.write")) {
       Files.writeString(PAGE, expected);
     }
@@ -36,36 +40,51 @@ class CommandLinePageTest {
         "the page is outdated: run this test with -Ddocs.write=true");
   }
 
-  private static String generated() {
-    StringBuilder page = new StringBuilder("\n## Common options\n");
-    page.append(table(Help.commonOptions())).append("\n## Commands\n");
-    for (Entry entry : Commands.TABLE) {
-      if (entry.type() != null) {
-        CommandLine parser = Parser.of(entry);
-        CommandSpec spec = parser.getCommandSpec();
-        page.append("\n### `lockstep " + entry.name() + "`\n\n`" + Help.synopsis(parser) + "`\n\n");
-        Help.lines(spec.usageMessage().description())
-            .forEach(line -> page.append(prose(line) + "\n"));
-        page.append(table(Help.ownArguments(spec)));
-        List<String> footer = Help.lines(spec.usageMessage().footer());
-        page.append(footer.isEmpty() ? "" : "\n```text\n" + String.join("\n", footer) + "\n```\n");
+  @Test
+  void eachSectionLeadsToExactlyTheArgumentsOfItsCommand() {
+    for (Entry command : CommandLinePage.commands()) {
+      assertEquals(
+          Set.copyOf(CommandLinePage.arguments(command)),
+          argumentsBelow("### `lockstep " + command.name() + "`"),
+          command.name());
+    }
+  }
+
+  @Test
+  void eachSynopsisShowsThePositionalArguments() {
+    for (Entry command : CommandLinePage.commands()) {
+      CommandLine parser = Parser.of(command);
+      CommandSpec spec = parser.getCommandSpec();
+      String synopsis = Help.synopsis(parser);
+      for (ArgSpec parameter : spec.positionalParameters()) {
+        assertTrue(parameter.hidden() || synopsis.contains(parameter.paramLabel()), synopsis);
       }
     }
-    return page.toString();
   }
 
-  private static String table(List<? extends ArgSpec> arguments) {
-    StringBuilder rows = new StringBuilder();
-    for (ArgSpec argument : arguments) {
-      String meaning = prose(String.join(" ", Help.lines(argument.description())));
-      rows.append(
-          "| `%s` | %s |\n"
-              .formatted(Help.label(argument).replace("|", "\\|"), meaning.replace("|", "\\|")));
+  /** Reads the list of a section, and the items of other sections that it points to. */
+  private Set<Argument> argumentsBelow(String heading) {
+    List<String> section =
+        generated
+            .lines()
+            .dropWhile(line -> !line.equals(heading))
+            .skip(1)
+            .takeWhile(line -> !line.startsWith("#"))
+            .toList();
+    Set<Argument> arguments = new HashSet<>();
+    for (String line : section) {
+      Matcher item = ITEM.matcher(line);
+      Matcher pointer = POINTER.matcher(line);
+      if (item.matches()) {
+        arguments.add(new Argument(item.group(1), item.group(2)));
+      } else if (pointer.matches()) {
+        String place = pointer.group(1);
+        argumentsBelow(line.startsWith("- [") ? "## " + place : "### `lockstep " + place + "`")
+            .stream()
+            .filter(argument -> pointer.group(2).contains("`" + argument.name() + "`"))
+            .forEach(arguments::add);
+      }
     }
-    return arguments.isEmpty() ? "" : "\n| Argument | Meaning |\n| --- | --- |\n" + rows;
-  }
-
-  private static String prose(String text) {
-    return CODE.matcher(text).replaceAll("`$1$2`");
+    return arguments;
   }
 }
