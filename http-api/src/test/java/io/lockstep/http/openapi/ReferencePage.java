@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -35,6 +36,11 @@ final class ReferencePage {
           "time_zone",
           "Lockstep-Result",
           "Lockstep-Digest");
+
+  private static final List<String> USUAL_OF_GET =
+      List.of("consistency", "min_revision", "max_staleness", "redirect", "Request-Timeout");
+  private static final List<String> USUAL_OF_OTHERS =
+      List.of("Idempotency-Key", "redirect", "Request-Timeout");
 
   /** Codes whose cause depends on the operation. The page of errors explains all others. */
   private static final Set<String> GENERAL_CODES =
@@ -64,11 +70,18 @@ final class ReferencePage {
 
       ## Common parameters and headers
 
-      Each operation names those that it accepts.
+      An operation accepts the usual ones of its method, unless its section has a line \
+      "Common parameters". That line names all that it accepts.
+
+      | Method | Usual parameters |
+      | --- | --- |
+      | `GET` | %s |
+      | any other | %s |
 
       | Name | Meaning |
       | --- | --- |
-      """;
+      """
+          .formatted(codeList(USUAL_OF_GET), codeList(USUAL_OF_OTHERS));
 
   private static final String COMMON_RESPONSES =
       """
@@ -166,8 +179,10 @@ final class ReferencePage {
       }
     }
     list("Parameters", parameters.items(operation, own));
-    if (!common.isEmpty()) {
-      paragraph("[Common parameters](#common-parameters-and-headers): " + codeList(common) + ".");
+    List<String> usual = operation.method().equals("GET") ? USUAL_OF_GET : USUAL_OF_OTHERS;
+    if (!Set.copyOf(common).equals(Set.copyOf(usual))) {
+      String names = common.isEmpty() ? "none" : codeList(common);
+      paragraph("[Common parameters](#common-parameters-and-headers): " + names + ".");
     }
   }
 
@@ -229,9 +244,11 @@ final class ReferencePage {
   }
 
   private String withStatuses(List<String> codes) {
-    Map<String, List<String>> byStatus =
-        codes.stream()
-            .collect(Collectors.groupingBy(statusOfCode::get, TreeMap::new, Collectors.toList()));
+    Map<String, List<String>> byStatus = new TreeMap<>();
+    for (String code : codes) {
+      String status = Objects.requireNonNull(statusOfCode.get(code), code);
+      byStatus.computeIfAbsent(status, _ -> new ArrayList<>()).add(code);
+    }
     return byStatus.entrySet().stream()
         .map(status -> status.getKey() + " " + codeList(status.getValue()))
         .collect(Collectors.joining("; "));

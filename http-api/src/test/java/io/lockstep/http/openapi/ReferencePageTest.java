@@ -85,10 +85,12 @@ class ReferencePageTest {
 
   private Map<String, String> listedParameters(Operation operation) {
     Map<String, String> meanings = meanings(operation.toString(), "Parameters");
-    section(operation.toString())
-        .filter(line -> line.startsWith("[Common parameters]"))
-        .flatMap(line -> matches(NAME, line).stream())
-        .forEach(name -> meanings.put(name, commonRow("`" + name + "`")));
+    String common =
+        section(operation.toString())
+            .filter(line -> line.startsWith("[Common parameters]"))
+            .findFirst()
+            .orElseGet(() -> commonRow(operation.method().equals("GET") ? "`GET`" : "any other"));
+    matches(NAME, common).forEach(name -> meanings.put(name, commonRow("`" + name + "`")));
     return meanings;
   }
 
