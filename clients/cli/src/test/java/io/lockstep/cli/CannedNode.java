@@ -26,22 +26,22 @@ public final class CannedNode implements AutoCloseable {
   public final Queue<String> replies = new ConcurrentLinkedQueue<>();
 
   /** The response after the prepared ones. */
-  volatile String defaultReply = problem(503, "no-leader");
+  public volatile String defaultReply = problem(503, "no-leader");
 
   /** The targets of the requests. */
   public final List<String> requests = new CopyOnWriteArrayList<>();
 
-  final List<String> bodies = new CopyOnWriteArrayList<>();
+  public final List<String> bodies = new CopyOnWriteArrayList<>();
   private final HttpServer server;
 
   /** The width of the terminal that gets the output; 0 for a pipe. */
-  int columns;
+  public int columns;
 
   /** The standard input of each command. */
-  byte[] input = {};
+  public byte[] input = {};
 
   /** The output of the last command, with all its spaces. */
-  String output = "";
+  public String output = "";
 
   public CannedNode() {
     try {
@@ -61,7 +61,7 @@ public final class CannedNode implements AutoCloseable {
     return "{'status':%s,'code':'%s','outcome':'not_applied'}".formatted(status, code);
   }
 
-  static Json parse(String text) {
+  public static Json parse(String text) {
     return Json.parse(text.replace('\'', '"'));
   }
 
@@ -70,7 +70,7 @@ public final class CannedNode implements AutoCloseable {
   }
 
   /** Runs a command that must use all responses. Returns its output and then its messages. */
-  String run(int status, String arguments, String... responses) {
+  public String run(int status, String arguments, String... responses) {
     replies.addAll(List.of(responses));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();

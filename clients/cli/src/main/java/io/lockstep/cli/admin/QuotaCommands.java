@@ -1,5 +1,6 @@
 package io.lockstep.cli.admin;
 
+import io.lockstep.cli.common.AdminCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.StaleOption;

@@ -2,6 +2,7 @@ package io.lockstep.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.cli.common.AdminCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;

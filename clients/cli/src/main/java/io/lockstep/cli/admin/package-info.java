@@ -1,4 +1,4 @@
-/** The commands for administrators: status, members, backups and access. */
+/** The commands for administrators: status, members, limits, quotas and access. */
 @NullMarked
 package io.lockstep.cli.admin;
 
