@@ -30,7 +30,7 @@ public final class AuthCommands {
 
     @Override
     protected int run() {
-      Json auth = get(consistency.addTo(AUTH));
+      Json auth = get(AUTH, consistency);
       if (output().isJson()) {
         output().json(auth);
         return ExitStatus.OK;

@@ -48,7 +48,7 @@ public final class LimitCommands {
 
     @Override
     protected int run() {
-      Json limits = get(consistency.addTo(LIMITS));
+      Json limits = get(LIMITS, consistency);
       Table table = new Table("LIMIT", "VALUE");
       names(limits).forEach(name -> table.row(name, value(limits, name)));
       output().result(limits, table);

@@ -206,7 +206,7 @@ public final class QuotaCommands {
     @Override
     protected int run() {
       UsageTables.print(
-          output(), get(consistency.addTo("/v1/quotas")), "There are no quotas that you may see.");
+          output(), get("/v1/quotas", consistency), "There are no quotas that you may see.");
       return ExitStatus.OK;
     }
   }
@@ -224,7 +224,7 @@ public final class QuotaCommands {
 
     @Override
     protected int run() {
-      Json usage = get(consistency.addTo("/v1/usage?prefix=" + ApiRequest.escape(prefix)));
+      Json usage = send(consistency.addTo(ApiRequest.get("/v1/usage").query("prefix", prefix)));
       UsageTables.print(output(), usage, "There are no folders of keys that you may see.");
       return ExitStatus.OK;
     }

@@ -52,7 +52,7 @@ public final class RoleCommands {
 
     @Override
     protected int run() {
-      Json roles = get(consistency.addTo(ROLES));
+      Json roles = get(ROLES, consistency);
       output().result(roles, table(roles.list("roles")));
       return ExitStatus.OK;
     }
@@ -68,7 +68,7 @@ public final class RoleCommands {
 
     @Override
     protected int run() {
-      Json role = get(consistency.addTo(path(ROLES, name)));
+      Json role = get(path(ROLES, name), consistency);
       output().result(role, table(List.of(role)));
       return ExitStatus.OK;
     }

@@ -106,7 +106,7 @@ public final class TokenCommands {
 
     @Override
     protected int run() {
-      List<Json> tokens = get(consistency.addTo(path(UserCommands.USERS, user))).list("tokens");
+      List<Json> tokens = get(path(UserCommands.USERS, user), consistency).list("tokens");
       Table table = new Table("ID", "ROLES", "EXPIRES IN", "LABEL");
       for (Json token : tokens) {
         table.row(

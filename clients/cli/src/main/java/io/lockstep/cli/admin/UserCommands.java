@@ -6,6 +6,7 @@ import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.SmallFiles;
 import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ public final class UserCommands {
 
     @Override
     protected int run() {
-      List<Json> users = getAll(consistency.addTo(USERS), "users");
+      List<Json> users = getAll(() -> consistency.addTo(ApiRequest.get(USERS)), "users");
       output().result(Json.object().put("users", users), table(users));
       return ExitStatus.OK;
     }
@@ -57,7 +58,7 @@ public final class UserCommands {
 
     @Override
     protected int run() {
-      Json user = get(consistency.addTo(path(USERS, name)));
+      Json user = get(path(USERS, name), consistency);
       output().result(user, table(List.of(user)));
       return ExitStatus.OK;
     }

@@ -7,20 +7,25 @@ import io.lockstep.client.LockstepException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A command for administrators, with the rules for repeating their requests. */
 public abstract class AdminCommand extends ClusterCommand {
   protected final Json get(String target) {
-    return send(null, ApiRequest.get(target));
+    return send(ApiRequest.get(target));
+  }
+
+  protected final Json get(String target, StaleOption consistency) {
+    return send(consistency.addTo(ApiRequest.get(target)));
   }
 
   /** Returns the items in {@code field} of all pages of a list. */
-  protected final List<Json> getAll(String target, String field) {
+  protected final List<Json> getAll(Supplier<ApiRequest> request, String field) {
     List<Json> items = new ArrayList<>();
     String after = null;
     do {
-      Json page = get(Targets.query(target, "after", after));
+      Json page = send(request.get().query("after", after));
       items.addAll(page.list(field));
       after = page.flag("more") ? page.text("next") : null;
     } while (after != null);
@@ -29,12 +34,13 @@ public abstract class AdminCommand extends ClusterCommand {
 
   /** A PUT replaces its object, so the client may repeat it. */
   protected final Json put(String target, Json body) {
-    return send(body, ApiRequest.put(target).retry(Retry.REPEATABLE));
+    return send(ApiRequest.put(target).body(body).retry(Retry.REPEATABLE));
   }
 
   /** The operations for administrators have no idempotency key, so the caller gives the rule. */
   protected final Json post(String target, @Nullable Json body, Retry retry) {
-    return send(body, ApiRequest.post(target).retry(retry));
+    ApiRequest request = ApiRequest.post(target).retry(retry);
+    return send(body == null ? request : request.body(body));
   }
 
   /** A repeated DELETE would report its own success as an unknown name. */
@@ -43,12 +49,12 @@ public abstract class AdminCommand extends ClusterCommand {
   }
 
   protected final Json delete(String target, Retry retry) {
-    return send(null, ApiRequest.delete(target).retry(retry));
+    return send(ApiRequest.delete(target).retry(retry));
   }
 
-  private Json send(@Nullable Json body, ApiRequest request) {
+  protected final Json send(ApiRequest request) {
     try {
-      return api().call(body == null ? request : request.body(body)).json();
+      return api().call(request).json();
     } catch (LockstepException e) {
       if (!e.code().equals("unauthenticated") || e.getMessage().contains(" --socket ")) {
         throw e;

@@ -13,8 +13,4 @@ public final class StaleOption {
   public ApiRequest addTo(ApiRequest request) {
     return request.query("consistency", stale ? "stale" : null);
   }
-
-  public String addTo(String target) {
-    return Targets.query(target, "consistency", stale ? "stale" : null);
-  }
 }

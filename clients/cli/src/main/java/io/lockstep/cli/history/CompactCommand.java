@@ -2,8 +2,8 @@ package io.lockstep.cli.history;
 
 import io.lockstep.cli.common.AdminCommand;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.cli.common.Targets;
 import io.lockstep.cli.common.Times;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ApiRequest.Retry;
 import io.lockstep.client.Json;
 import picocli.CommandLine.Command;
@@ -29,8 +29,8 @@ public final class CompactCommand extends AdminCommand {
   protected int run() {
     PastPoint point = PastPoint.parse("--before", before, Times.of(invocation()));
     point.refuseIfMeantAsTime(get("/v1/cluster"));
-    String parameter = point.value() instanceof Long ? "before_revision" : "before_time";
-    delete(Targets.query("/v1/cluster/history", parameter, point.value()), Retry.REPEATABLE);
+    ApiRequest request = ApiRequest.delete("/v1/cluster/history").retry(Retry.REPEATABLE);
+    send(point.addTo(request, "before_revision", "before_time"));
     // After this linearizable read, the node's status includes the compaction.
     long kept = get("/v1/cluster/limits").number("history_revisions_min");
     Json cluster = get("/v1/cluster");

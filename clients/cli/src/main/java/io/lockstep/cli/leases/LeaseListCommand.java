@@ -6,7 +6,7 @@ import io.lockstep.cli.common.Fields;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
-import io.lockstep.cli.common.Targets;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import java.util.List;
 import java.util.StringJoiner;
@@ -34,7 +34,7 @@ public final class LeaseListCommand extends AdminCommand {
   protected int run() {
     List<Json> leases;
     try (Progress progress = output().progress(() -> "reading the list")) {
-      leases = getAll(target(), "leases");
+      leases = getAll(this::request, "leases");
     }
     if (output().isJson()) {
       output().json(Json.object().put("leases", leases));
@@ -44,9 +44,9 @@ public final class LeaseListCommand extends AdminCommand {
     return ExitStatus.OK;
   }
 
-  private String target() {
-    String target = Targets.query(consistency.addTo("/v1/leases"), "mine", mine ? true : null);
-    return Targets.query(target, "label", label);
+  private ApiRequest request() {
+    ApiRequest request = consistency.addTo(ApiRequest.get("/v1/leases"));
+    return request.query("mine", mine ? true : null).query("label", label);
   }
 
   static Table table(List<Json> leases) {

@@ -17,7 +17,7 @@ public final class LeaseShowCommand extends AdminCommand {
 
   @Override
   protected int run() {
-    Json found = get(consistency.addTo(lease.path() + "?attached=true"));
+    Json found = get(lease.path() + "?attached=true", consistency);
     if (output().isJson()) {
       output().json(found);
       return ExitStatus.OK;

@@ -6,7 +6,7 @@ import io.lockstep.cli.common.Fields;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
-import io.lockstep.cli.common.Targets;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ abstract class GrantListCommand extends AdminCommand {
   protected final int run() {
     List<Json> items;
     try (Progress progress = output().progress(() -> "reading the list")) {
-      items = getAll(target(), "items");
+      items = getAll(this::request, "items");
     }
     items.sort(Comparator.comparingLong(GrantListCommand::longestHeld).reversed());
     if (output().isJson()) {
@@ -65,10 +65,9 @@ abstract class GrantListCommand extends AdminCommand {
     return ExitStatus.OK;
   }
 
-  private String target() {
-    String target = Targets.query(consistency.addTo(path), "prefix", prefix);
-    target = Targets.query(target, "held_over", heldOver);
-    return Targets.query(target, "waiting", waiting ? true : null);
+  private ApiRequest request() {
+    ApiRequest request = consistency.addTo(ApiRequest.get(path)).query("prefix", prefix);
+    return request.query("held_over", heldOver).query("waiting", waiting ? true : null);
   }
 
   private static long longestHeld(Json item) {

@@ -3,7 +3,6 @@ package io.lockstep.cli.locks;
 import io.lockstep.cli.common.AdminCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.cli.common.Targets;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
@@ -81,9 +80,7 @@ public abstract class ReleaseCommand extends AdminCommand {
       throw CommandException.usage(
           "the holder of '" + name + "' may still be working: add --force to end its grant");
     }
-    String target = "/v1/" + kinds + "/" + ApiRequest.escape(name) + "?force=true";
-    target = Targets.query(Targets.query(target, "reason", reason), "token", token);
-    Json result = send(Targets.query(target, "lease", lease));
+    Json result = release();
     long holders = result.number("holders");
     String text =
         holders == 0
@@ -93,9 +90,11 @@ public abstract class ReleaseCommand extends AdminCommand {
     return ExitStatus.OK;
   }
 
-  private Json send(String target) {
+  private Json release() {
+    ApiRequest request =
+        ApiRequest.delete("/v1/" + kinds + "/" + ApiRequest.escape(name)).query("force", true);
     try {
-      return delete(target, ApiRequest.Retry.KEYED);
+      return send(request.query("reason", reason).query("token", token).query("lease", lease));
     } catch (LockstepException e) {
       throw switch (e.code()) {
         case "not-holder" ->

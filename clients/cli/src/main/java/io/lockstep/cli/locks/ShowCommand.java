@@ -57,7 +57,7 @@ public abstract class ShowCommand extends AdminCommand {
   protected final int run() {
     String target = "/v1/" + kind + "s/" + ApiRequest.escape(name);
     Json status = status(target);
-    List<Json> history = get(consistency.addTo(target + "?history=true")).list("history");
+    List<Json> history = get(target + "?history=true", consistency).list("history");
     List<String> warnings = LockWarnings.read(api(), settings().timeout(), kind, name);
     if (output().isJson()) {
       output().json(status.put("history", history).put("warnings", warnings));
@@ -80,7 +80,7 @@ public abstract class ShowCommand extends AdminCommand {
 
   private Json status(String target) {
     try {
-      return get(consistency.addTo(target));
+      return get(target, consistency);
     } catch (LockstepException e) {
       if (!e.code().equals("election-vacant")) {
         throw e;

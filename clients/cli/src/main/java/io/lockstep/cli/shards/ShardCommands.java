@@ -5,8 +5,8 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Fields;
 import io.lockstep.cli.common.StaleOption;
-import io.lockstep.cli.common.Targets;
 import io.lockstep.cli.common.Text;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ApiRequest.Retry;
 import io.lockstep.client.Json;
 import java.util.List;
@@ -45,10 +45,10 @@ public final class ShardCommands {
     protected int run() {
       if (group == null) {
         List<Json> items =
-            getAll(Targets.query(consistency.addTo(PATH), "prefix", prefix), "items");
+            getAll(() -> consistency.addTo(ApiRequest.get(PATH)).query("prefix", prefix), "items");
         output().result(Json.object().put("items", items), ShardOutput.groups(items));
       } else if (prefix == null) {
-        ShardOutput.print(get(consistency.addTo(path(PATH, group))), output());
+        ShardOutput.print(get(path(PATH, group), consistency), output());
       } else {
         throw CommandException.usage("GROUP and --prefix exclude each other: give one of them");
       }
@@ -80,7 +80,7 @@ public final class ShardCommands {
 
     @Override
     protected int run() {
-      ShardOutput.print(get(consistency.addTo(target())), output());
+      ShardOutput.print(get(target(), consistency), output());
       return ExitStatus.OK;
     }
   }
