@@ -12,6 +12,11 @@ public final class Input {
   public static final int VALUE_BYTES_MAX = 512 * 1024;
   public static final int BODY_BYTES_MAX = 1536 * 1024;
 
+  /** What is wrong with a file of JSON in another encoding, and what to do. */
+  public static final String NOT_UTF_8 =
+      "bytes that are not UTF-8: save it as UTF-8, or put such bytes into \"key_b64\" and"
+          + " \"value_base64\"";
+
   private Input() {}
 
   /** Opens a file, or the standard input for {@code -}. */
@@ -33,14 +38,6 @@ public final class Input {
       throw CommandException.usage("an argument has bytes that are not UTF-8: " + remedy);
     }
     return Bytes.of(text);
-  }
-
-  /** The refusal of a file with JSON that {@link StrictText} cannot decode. */
-  public static CommandException notText(String name) {
-    return CommandException.usage(
-        name
-            + " has bytes that are not UTF-8: convert it, or put such bytes into \"key_b64\" and"
-            + " \"value_base64\". Nothing was changed");
   }
 
   /** The name of a file in messages. */

@@ -27,7 +27,7 @@ public final class SmallFiles {
     try {
       return StrictText.decode(bytes);
     } catch (CharacterCodingException e) {
-      throw CommandException.usage(file + " has bytes that are not UTF-8: convert it");
+      throw CommandException.usage(file + " has bytes that are not UTF-8: save it as UTF-8");
     }
   }
 }

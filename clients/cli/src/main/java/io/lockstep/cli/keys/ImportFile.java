@@ -9,14 +9,12 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Fields;
 import io.lockstep.cli.common.Input;
-import io.lockstep.cli.common.StrictText;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -65,12 +63,12 @@ final class ImportFile {
     if (isBinary(buffered)) {
       throw CommandException.usage(
           name
-              + " is a binary file, not JSON. Restore a snapshot of etcd in etcd, and copy its keys"
-              + " with 'lockstep import-etcd'. Restore one of Consul in Consul, and run 'consul kv"
-              + " export'. Convert a backup of Lockstep with 'lockstep backup extract'. Unpack a"
-              + " compressed file. Nothing was imported");
+              + " is a binary file, not JSON. If it is text, save it as UTF-8. Restore a snapshot"
+              + " of etcd in etcd, and copy its keys with 'lockstep import-etcd'. Restore one of"
+              + " Consul in Consul, and run 'consul kv export'. Convert a backup of Lockstep with"
+              + " 'lockstep backup extract'. Unpack a compressed file. Nothing was imported");
     }
-    try (JsonParser parser = new JsonFactory().createParser(StrictText.reader(buffered))) {
+    try (JsonParser parser = new JsonFactory().createParser(buffered)) {
       ImportFile file = new ImportFile(parser, prefix);
       try {
         file.readDocument();
@@ -80,23 +78,24 @@ final class ImportFile {
       } catch (JsonProcessingException e) {
         throw malformed(name, parser.currentLocation().getLineNr(), syntaxError(e));
       }
-    } catch (CharacterCodingException e) {
-      throw Input.notText(name);
     }
   }
 
-  /** Whether a zero byte is near the start, and no byte-order mark of UTF-16. Consumes nothing. */
+  /** Whether a zero byte is near the start. Consumes nothing. */
   private static boolean isBinary(InputStream in) throws IOException {
     in.mark(HEAD_BYTES);
     String head = new String(in.readNBytes(HEAD_BYTES), ISO_8859_1);
     in.reset();
-    return head.indexOf(0) >= 0 && head.charAt(0) < 0xfe;
+    return head.indexOf(0) >= 0;
   }
 
   private static String syntaxError(JsonProcessingException e) {
     String cause = e.getOriginalMessage();
     if (cause.contains("end-of-input")) {
       return "the file ends in the middle of the JSON; export it again";
+    }
+    if (cause.startsWith("Invalid UTF-8")) {
+      return "the file has " + Input.NOT_UTF_8;
     }
     // The rest of Jackson's message is advice for programmers.
     return "the JSON is not valid: " + cause.split(": | \\(for |, from `", 2)[0] + "; " + FORMATS;

@@ -113,7 +113,8 @@ public final class TxnCommand extends ClusterCommand {
     try {
       return Json.parse(StrictText.decode(bytes));
     } catch (CharacterCodingException e) {
-      throw Input.notText(Input.name(file));
+      throw CommandException.usage(
+          Input.name(file) + " has " + Input.NOT_UTF_8 + ". Nothing was changed");
     } catch (IllegalArgumentException e) {
       // Jackson names the start of an open bracket in words that are meant for programmers.
       String cause = String.valueOf(e.getMessage()).replaceFirst(" \\([^(]*\\[Source.*]\\)", "");

@@ -1,6 +1,5 @@
 package io.lockstep.cli.keys;
 
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -59,7 +58,6 @@ class ImportFileTest {
   void otherSpellingsGiveTheSameKeys() throws IOException {
     ImportFile.Content expected = read(CONSUL);
     assertEquals(expected, read("\uFEFF" + CONSUL.replace("\n", "\r\n")));
-    assertEquals(expected, read(("\uFEFF" + CONSUL).getBytes(UTF_16LE)));
     assertEquals(expected, read(CONSUL.replace("key", "Key").replace("\"\"", "null")));
     assertEquals(expected, read(CONSUL.replace("Ymx1ZQ==", "Ymx1\\nZQ")));
     assertEquals(expected, read(CONSUL.replace(": 0,", ": null,")));
