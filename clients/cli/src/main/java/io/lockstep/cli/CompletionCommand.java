@@ -8,13 +8,17 @@ import io.lockstep.cli.common.ExitStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Parameters;
 
-/** Prints a script that completes commands, options and their fixed values. */
+/** Prints picocli's script that completes commands, options and their fixed values. */
 @Command(
     description = "Print the script that completes commands and options in a shell.",
     footer = {"", "Example, for ~/.bashrc:", "  source <(lockstep completion bash)"})
@@ -23,32 +27,18 @@ final class CompletionCommand extends BaseCommand {
   private static final List<String> SERVER_COMMANDS =
       List.of("up", "node", "restore", "recover", "certs", "prepare", "version", "help");
 
-  private static final String ZSH_START =
+  /**
+   * Picocli would take the name in {@code lock backup} for a command, and would offer Lockstep's
+   * options to the program after {@code --}.
+   */
+  private static final String CORRECTIONS =
       """
-      (( $+functions[compdef] )) || { autoload -U compinit && compinit; }
-      autoload -U bashcompinit && bashcompinit
-      """;
-
-  /** If the function offers nothing, the shell completes the names of files. */
-  private static final String SCRIPT =
-      """
-      _lockstep() {
-        local word=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD-1]}
-        local name=${COMP_WORDS[1]} words= options= i
-        COMPREPLY=()
-        for ((i = 1; i < COMP_CWORD; i++)); do
-          [ "${COMP_WORDS[i]}" != -- ] || return 0
-        done
-        ((COMP_CWORD < 3)) || name="$name ${COMP_WORDS[2]}"
-        ((COMP_CWORD > 1)) || name=
-        case "$name" in
-      CASES  esac
-        [[ $word != -* ]] || words=$options
-        COMPREPLY=($(compgen -W "$words" -- "$word"))
-      }
+      CompWordsContainsArray() { [[ "${COMP_WORDS[*]:1:$#}" == "$*" ]]; }
+      _lockstep() { [[ "${COMP_WORDS[*]:0:$COMP_CWORD} " == *" -- "* ]] || _complete_lockstep; }
       complete -o default -F _lockstep lockstep
       """;
 
+  /** One script serves both shells. */
   enum Shell {
     BASH,
     ZSH
@@ -59,54 +49,44 @@ final class CompletionCommand extends BaseCommand {
 
   @Override
   protected int run() {
-    List<String> top = subcommands("");
-    top.addAll(SERVER_COMMANDS);
-    StringBuilder cases = new StringBuilder("    '') words='" + String.join(" ", top) + "' ;;\n");
-    // The first matching case counts, so subcommands come before their parents.
-    for (int i = Commands.TABLE.size() - 1; i >= 0; i--) {
-      cases.append(caseOf(Commands.TABLE.get(i)));
-    }
-    String script = (shell == Shell.ZSH ? ZSH_START : "") + SCRIPT.replace("CASES", cases);
-    output().bytes(script.getBytes(UTF_8));
+    CommandSpec root = withSubcommands(CommandSpec.create(), "");
+    SERVER_COMMANDS.forEach(name -> root.addSubcommand(name, CommandSpec.create()));
+    // If the script offers nothing, the shell must still complete the names of files.
+    String script =
+        AutoComplete.bash("lockstep", new CommandLine(root)).replace("compopt +o default", "true");
+    output().bytes((script + CORRECTIONS).getBytes(UTF_8));
     return ExitStatus.OK;
   }
 
-  private static String caseOf(Entry entry) {
-    List<String> words = subcommands(entry.name());
+  private static CommandSpec withSubcommands(CommandSpec spec, String name) {
+    for (Entry entry : Commands.below(name)) {
+      spec.addSubcommand(entry.lastWord(), withSubcommands(arguments(entry), entry.name()));
+    }
+    return spec;
+  }
+
+  /** Copies the arguments of a command, with their fixed values in lower case as in the help. */
+  private static CommandSpec arguments(Entry entry) {
+    CommandSpec copy = CommandSpec.create();
     if (entry.type() == null) {
-      return "    %s) words='%s' options=--help ;;\n"
-          .formatted(entry.name(), String.join(" ", words));
+      return copy.addOption(OptionSpec.builder("--help").build());
     }
     CommandSpec spec = Parser.of(entry).getCommandSpec();
-    spec.positionalParameters().forEach(parameter -> words.addAll(values(parameter)));
-    List<String> options = new ArrayList<>();
-    StringBuilder optionValues = new StringBuilder();
     for (OptionSpec option : spec.options()) {
-      options.add(option.longestName());
-      if (option.arity().max() > 0) {
-        optionValues.append(
-            " %s) words='%s' ;;"
-                .formatted(String.join(" | ", option.names()), String.join(" ", values(option))));
-      }
+      copy.addOption(option.toBuilder().completionCandidates(values(option)).build());
     }
-    return """
-        '%1$s' | '%1$s '*)
-          words='%2$s' options='%3$s'
-          case "$previous" in%4$s esac
-          ;;
-    """
-        .formatted(entry.name(), String.join(" ", words), String.join(" ", options), optionValues);
+    for (PositionalParamSpec operand : spec.positionalParameters()) {
+      copy.addPositional(operand.toBuilder().completionCandidates(values(operand)).build());
+    }
+    return copy;
   }
 
-  private static List<String> subcommands(String name) {
-    return new ArrayList<>(Commands.below(name).stream().map(Entry::lastWord).toList());
-  }
-
-  private static List<String> values(ArgSpec argument) {
+  private static @Nullable List<String> values(ArgSpec argument) {
+    if (argument.completionCandidates() == null) {
+      return null;
+    }
     List<String> values = new ArrayList<>();
-    if (argument.completionCandidates() != null) {
-      argument.completionCandidates().forEach(value -> values.add(value.toLowerCase(Locale.ROOT)));
-    }
+    argument.completionCandidates().forEach(value -> values.add(value.toLowerCase(Locale.ROOT)));
     return values;
   }
 }

@@ -122,7 +122,9 @@ class MainTest {
           backup save --st        | --stale
           status -o ''            | table json
           auth mode e             | enforce
-          auth mode --socket ''   |
+          auth mode --timeout ''  |
+          auth mode --socket pom  | pom.xml
+          lock backup --tt        | --ttl
           member remove n1 -- --t |
           """)
   void bashCompletesTheLastWord(String words, String expected) throws Exception {
@@ -131,6 +133,8 @@ class MainTest {
     Process bash = new ProcessBuilder("bash").redirectErrorStream(true).start();
     try (OutputStream script = bash.getOutputStream()) {
       out.writeTo(script);
+      // The real compopt works only while bash itself completes a line.
+      script.write("compopt() { [ $1 != +o ] || echo no files; }; ".getBytes(UTF_8));
       script.write((call + "; _lockstep; echo -n \"${COMPREPLY[*]}\"").getBytes(UTF_8));
     }
     assertEquals(
