@@ -8,7 +8,6 @@ import io.lockstep.raft.identity.JoinedCluster;
 import io.lockstep.raft.node.ThreadLoop;
 import io.lockstep.raft.peer.PeerOptions;
 import io.lockstep.raft.peer.PeerTransport;
-import io.lockstep.raft.peer.PeerTransportException;
 import io.lockstep.raft.storage.DataDirectory;
 import io.vertx.core.Vertx;
 import java.util.Optional;
@@ -67,9 +66,7 @@ final class ClusterBootstrap {
       firstStart(transport);
       return transport;
     } catch (StartupException refused) {
-      boolean outside =
-          refused.getCause() instanceof PeerTransportException cause && cause.isOutsideCluster();
-      if (joiner == null || !outside || joiner.asksItself()) {
+      if (joiner == null || !transport.isOutsideCluster() || joiner.asksItself()) {
         throw refused;
       }
       // The cluster exists, although the URL of --join did not answer.

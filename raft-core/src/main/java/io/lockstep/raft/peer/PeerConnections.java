@@ -23,6 +23,7 @@ final class PeerConnections {
   private volatile SortedMap<NodeId, OutgoingLink> links;
   private final Discovery discovery;
   private final SnapshotStreams snapshots;
+  private volatile boolean outsideCluster;
 
   PeerConnections(PeerContext local, Context loop, Executor disk, HostResolver.Lookup lookup) {
     this.local = local;
@@ -83,8 +84,10 @@ final class PeerConnections {
                   local.identity().hasCluster()
                       ? Future.succeededFuture(local.identity())
                       : keep(keeper, local.identity().join(adopt.cluster(), adopt.members()));
-              case FirstStart.Refuse refuse ->
-                  Future.failedFuture(new PeerTransportException(refuse));
+              case FirstStart.Refuse refuse -> {
+                outsideCluster = refuse.outsideCluster();
+                yield Future.failedFuture(new PeerTransportException(refuse.reason(), null));
+              }
               case FirstStart.Wait wait ->
                   throw new IllegalStateException("discovery ended without a decision: " + wait);
             });
@@ -96,6 +99,10 @@ final class PeerConnections {
    */
   String waiting() {
     return discovery.waiting();
+  }
+
+  boolean isOutsideCluster() {
+    return outsideCluster;
   }
 
   /**

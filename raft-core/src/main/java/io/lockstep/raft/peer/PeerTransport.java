@@ -118,6 +118,12 @@ public final class PeerTransport implements Transport {
     return opened == null ? "" : opened.waiting();
   }
 
+  /** Whether the first start has found a cluster that does not list this data directory. */
+  public boolean isOutsideCluster() {
+    PeerConnections opened = peerConnections;
+    return opened != null && opened.isOutsideCluster();
+  }
+
   /** The most recent durable identity of this node. */
   public Identity identity() {
     return identity;

@@ -125,6 +125,8 @@ class FirstStartOverSocketsTest {
     TestNode two = listening(empty(N2, 9));
     Throwable refused = failure(two.transport.firstStart(f -> Future.failedFuture("kept " + f)));
     assertTrue(refused instanceof PeerTransportException, refused.toString());
+    assertTrue(two.transport.isOutsideCluster());
+    assertFalse(one.transport.isOutsideCluster());
     String text = refused.getMessage();
     assertTrue(text.contains("data directory of n2 is not the one"), text);
     assertTrue(text.contains("remove n2 from the cluster and add it again"), text);
