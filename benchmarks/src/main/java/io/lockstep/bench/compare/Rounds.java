@@ -15,11 +15,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Measures one round of the works that start or kill nodes. No other cluster runs meanwhile. */
+/**
+ * Measures starts, restarts and failovers. Each call adds one sample of each figure to the report.
+ * The caller runs no other cluster meanwhile.
+ *
+ * @param data the folder for the data directories
+ * @param works the rows that the user has selected
+ */
 record Rounds(Path data, Set<Work> works, Report report) {
   private static final int FRESH_SECONDS = 10;
 
-  /** Starts a cluster of one node. It is ready when it has completed a put. */
+  /** Measures the time and CPU time from the start of one empty node to its first put. */
   void start(Cluster single) throws IOException {
     try (RunningCluster running = RunningCluster.create(single, data)) {
       double seconds = running.restart();
@@ -29,7 +35,7 @@ record Rounds(Path data, Set<Work> works, Report report) {
     }
   }
 
-  /** Measures the first puts of a new cluster, and then may kill its leader. */
+  /** Measures the rate of puts in the first seconds of a new cluster, and then a failover. */
   void newCluster(Cluster cluster) throws IOException {
     try (RunningCluster running = RunningCluster.start(cluster, data)) {
       Figure puts = Figure.perSecond(running.puts(0, FRESH_SECONDS));
@@ -42,12 +48,12 @@ record Rounds(Path data, Set<Work> works, Report report) {
     }
   }
 
-  /** Measures with clients of the other nodes. The killed node stays down. */
+  /** Kills the leader for good, and returns the longest pause between puts at the followers. */
   private static Figure failover(RunningCluster running) throws IOException {
     int leader = running.leader();
     List<Integer> others = new ArrayList<>(running.allNodes());
     others.remove(/* element */ (Integer) leader);
-    // An operation may hang until it times out. There are enough clients to begin others meanwhile.
+    // A put can block its client until the timeout, so spare clients keep up the rate.
     try (Clients clients = running.connect(512, RunningCluster.VALUE_BYTES, others)) {
       Plan<ClusterClient> plan = new Plan<>(clients.all, ClusterClient::put, 200, 1, 5);
       Measurement result =
@@ -59,7 +65,7 @@ record Rounds(Path data, Set<Work> works, Report report) {
     }
   }
 
-  /** Restarts all nodes of a filled cluster, and then a follower. Kills the nodes at the end. */
+  /** Measures a restart of all nodes with their keys, and of one follower. Ends the nodes. */
   void restart(RunningCluster running) throws IOException {
     String product = running.cluster.product();
     try (NodeProcesses nodes = running.nodes) {

@@ -6,8 +6,11 @@ import io.lockstep.client.Json;
 import java.util.List;
 
 /**
- * Identifies a grant, and builds the requests that concern it. With the kind SHARD it stands for
- * all shards of a worker: the name is that of the group, and the token is 0.
+ * Identifies a grant, and builds the requests that renew and release it. All shards of a worker
+ * count as one grant.
+ *
+ * @param names the locks that the client acquired together, or else one name; for shards, the group
+ * @param token the fencing token; 0 for shards, because each shard has its own
  */
 record GrantId(Kind kind, List<String> names, long token, String lease) {
   static String path(Kind kind, String name) {
@@ -22,7 +25,7 @@ record GrantId(Kind kind, List<String> names, long token, String lease) {
     return collection + Request.escape(name);
   }
 
-  /** Returns the beginning of a sentence about the object. */
+  /** Names the grant at the start of a message, such as "The lock 'report'". */
   static String subject(Kind kind, List<String> names) {
     String noun =
         switch (kind) {
@@ -39,7 +42,10 @@ record GrantId(Kind kind, List<String> names, long token, String lease) {
     return subject(kind, names);
   }
 
-  /** Renews the grant itself, because its lease can outlive a forced release. */
+  /**
+   * Renews a lock, permit or leadership by its name. A renewal of its lease could still succeed
+   * after an operator has forced a release.
+   */
   Request renewal() {
     return kind == Kind.ONCE || kind == Kind.SHARD ? LeaseClient.renewal(lease) : byLease("renew");
   }
@@ -56,7 +62,7 @@ record GrantId(Kind kind, List<String> names, long token, String lease) {
     return Request.post(path(kind, names.get(0)) + ":" + verb).body(body);
   }
 
-  /** Shared holders can have the same token, so the lease names the grant. */
+  /** Selects the holder by its lease, because shared holders can have the same token. */
   private Request byLease(String verb) {
     return post(verb, Json.object().put("lease", lease)).retry(ApiRequest.Retry.REPEATABLE);
   }
