@@ -34,11 +34,17 @@ public record RaftOptions(
 
   /** Presets for members in one data center. */
   public static final RaftOptions LAN =
-      new RaftOptions(100, 500, 1_000, 1 << 20, 2_048, 8 << 20, 64 << 20, 8 << 20, 4_096, 1_000);
+      preset(
+          /* heartbeatMillis= */ 100,
+          /* electionTimeoutMillisMin= */ 500,
+          /* inflightBytesMax= */ 8 << 20);
 
   /** Presets for members in different regions, with a round trip of up to 300 ms. */
   public static final RaftOptions WAN =
-      new RaftOptions(500, 3_000, 6_000, 1 << 20, 2_048, 32 << 20, 64 << 20, 8 << 20, 4_096, 1_000);
+      preset(
+          /* heartbeatMillis= */ 500,
+          /* electionTimeoutMillisMin= */ 3_000,
+          /* inflightBytesMax= */ 32 << 20);
 
   /** An election timeout should last at least this many round trips. */
   private static final int ROUND_TRIPS = 10;
@@ -67,6 +73,21 @@ public record RaftOptions(
         requestsInflightMax,
         idleStampMillis,
         SnapshotOptions.DEFAULT);
+  }
+
+  private static RaftOptions preset(
+      long heartbeatMillis, long electionTimeoutMillisMin, int inflightBytesMax) {
+    return new RaftOptions(
+        heartbeatMillis,
+        electionTimeoutMillisMin,
+        /* electionTimeoutMillisMax= */ 2 * electionTimeoutMillisMin,
+        /* appendBytesMax= */ 1 << 20,
+        /* inflightMessagesMax= */ 2_048,
+        inflightBytesMax,
+        /* tailBytesMax= */ 64 << 20,
+        /* applyBytesMax= */ 8 << 20,
+        /* requestsInflightMax= */ 4_096,
+        /* idleStampMillis= */ 1_000);
   }
 
   /** The same options with at most {@code bytes} of entries in memory. */

@@ -22,7 +22,13 @@ public record SnapshotOptions(
     long retryMillis) {
 
   public static final SnapshotOptions DEFAULT =
-      new SnapshotOptions(50_000, 64 << 20, 16, 5_000, 1 << 30, 1_000);
+      new SnapshotOptions(
+          /* entriesMax= */ 50_000,
+          /* entryBytesMax= */ 64 << 20,
+          /* segmentsMax= */ 16,
+          /* tailEntries= */ 5_000,
+          /* catchUpBytesMax= */ 1 << 30,
+          /* retryMillis= */ 1_000);
 
   /**
    * Returns options that take a snapshot after {@code entries} entries. Also caps {@code

@@ -21,8 +21,12 @@ public record ClientPorts(
     boolean requiresSasl,
     int requestBytesMax,
     int timeoutMillisMax) {
-  public static final ClientPorts NONE =
-      new ClientPorts("", "", "", false, false, TreeLimits.DATA_BYTES_MAX, 0);
+  public static final ClientPorts NONE = withoutZooKeeper("");
+
+  /** The ports of a node that does not serve ZooKeeper's protocol. */
+  public static ClientPorts withoutZooKeeper(String plain) {
+    return new ClientPorts(plain, "", "", false, false, TreeLimits.DATA_BYTES_MAX, 0);
+  }
 
   void write(ByteWriter out) {
     out.text(plain).text(zooKeeperTls).text(zooKeeperPlain).bool(servesSasl).bool(requiresSasl);

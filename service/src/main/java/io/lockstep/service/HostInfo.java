@@ -30,13 +30,13 @@ public record HostInfo(
   /** An instance with no version, unknown disk space, no TLS and no zone. */
   public static final HostInfo NONE =
       new HostInfo(
-          "",
-          "",
-          () -> -1,
-          () -> null,
-          "",
+          /* version= */ "",
+          /* commit= */ "",
+          /* diskFreeBytes= */ () -> -1,
+          /* tls= */ () -> null,
+          /* zone= */ "",
           ClientPorts.NONE,
-          null,
-          () -> 0,
+          /* files= */ null,
+          /* heapBytes= */ () -> 0,
           () -> LevelSupport.FRESH);
 }

@@ -66,7 +66,8 @@ final class IdAllocator {
   private final String principal;
   private final ConcurrentLinkedQueue<IdRequest> arrived = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
-  private final LinkedHashMap<Bytes, IdBlock> blocks = new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<Bytes, IdBlock> blocks =
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
   private List<Allocation> unconfirmed = new ArrayList<>();
 
   /**

@@ -1,6 +1,5 @@
 package io.lockstep.ops.config;
 
-import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.service.ClientPorts;
 import java.net.URI;
 import java.util.List;
@@ -34,7 +33,15 @@ public record ClientRules(
 
   /** The defaults of the options. */
   public static final ClientRules DEFAULT =
-      new ClientRules(List.of(), 20_000, 2_000, 4_000, 15_000, null, null, List.of());
+      new ClientRules(
+          /* origins= */ List.of(),
+          /* connectionsMax= */ 20_000,
+          /* connectionsPerAddressMax= */ 2_000,
+          /* etcdProgressMillis= */ 4_000,
+          /* stopTimeoutMillis= */ 15_000,
+          /* zookeeper= */ null,
+          /* plain= */ null,
+          /* lockMetricPrefixes= */ List.of());
 
   private static final String ORIGIN_FORM =
       "--allow-origin is scheme, host and port, such as https://console.example";
@@ -70,7 +77,7 @@ public record ClientRules(
   public ClientPorts ports(boolean hasTls) {
     String http = Objects.toString(plain, "");
     if (zookeeper == null) {
-      return new ClientPorts(http, "", "", false, false, TreeLimits.DATA_BYTES_MAX, 0);
+      return ClientPorts.withoutZooKeeper(http);
     }
     String first = Objects.toString(zookeeper.address(), "");
     ZooKeeperPort.Sasl sasl = zookeeper.sasl();

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -163,7 +164,7 @@ public final class Defaults implements IDefaultValueProvider {
   /** A warning for each unknown environment variable that begins with LOCKSTEP_. */
   public List<String> unknownVariables() {
     return environment.keySet().stream()
-        .filter(variable -> variable.regionMatches(true, 0, OptionNames.PREFIX, 0, 9))
+        .filter(variable -> variable.toUpperCase(Locale.ROOT).startsWith(OptionNames.PREFIX))
         .filter(variable -> !isKnown(variable))
         .sorted()
         .map(this::unknown)

@@ -33,11 +33,11 @@ public record ZooKeeperPort(
   public ZooKeeperPort(Address address, SessionTimeouts timeouts) {
     this(
         address,
-        null,
+        /* plain= */ null,
         timeouts,
         PortRules.DEFAULT.requestBytesMax(),
         PortRules.ClientAuth.NEED,
-        false,
-        null);
+        /* localReads= */ false,
+        /* sasl= */ null);
   }
 }

@@ -40,7 +40,7 @@ final class RehearsalClient implements AutoCloseable {
     write(method, target, headers, body);
     int length = 0;
     for (String line = readLine(); !line.isEmpty(); line = readLine()) {
-      if (line.regionMatches(true, 0, LENGTH, 0, LENGTH.length())) {
+      if (line.regionMatches(/* ignoreCase= */ true, 0, LENGTH, 0, LENGTH.length())) {
         length = Integer.parseInt(line.substring(LENGTH.length()).strip());
       }
     }

@@ -123,11 +123,11 @@ final class TestState {
               List.of(name),
               new LeaseSource.OwnLease(DAY_MILLIS),
               LockRequest.of(LockMode.EXCLUSIVE, "rival"),
-              0,
+              /* queueTtlMillis= */ 0,
               coordinator.server(),
-              false,
+              /* keepWaiting= */ false,
               coordinator.nonce(),
-              false);
+              /* confirmable= */ false);
       if (await(submit(acquire)) instanceof Result.LockGranted) {
         return;
       }

@@ -36,7 +36,17 @@ public record NodeOptions(
 
   public static final NodeOptions DEFAULT =
       new NodeOptions(
-          4_096, 32 << 20, 500, 16_384, 4_096, 64 << 20, 64 << 20, 8 << 20, 4_096, 20, 1_000);
+          /* proposalsMax= */ 4_096,
+          /* proposalBytesMax= */ 32 << 20,
+          /* proposalAgeMillisMax= */ 500,
+          /* readsMax= */ 16_384,
+          /* messagesMax= */ 4_096,
+          /* messageBytesMax= */ 64 << 20,
+          /* logBacklogBytesMax= */ 64 << 20,
+          /* forceBytesMax= */ 8 << 20,
+          /* applyEntriesMax= */ 4_096,
+          /* tickMillis= */ 20,
+          /* roomRetryMillis= */ 1_000);
 
   public NodeOptions {
     Invariant.check(

@@ -40,7 +40,7 @@ final class FrameReader {
     private final transient Rejection rejection;
 
     BadFrame(RejectionReason reason, String message) {
-      super(message, null, false, false);
+      super(message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
       this.rejection = new Rejection(reason, message);
     }
 

@@ -115,7 +115,16 @@ public record PeerOptions(
       long snapshotStallMillis) {
     /** The defaults, which suit networks with short round-trip times. */
     public static final Times DEFAULT =
-        new Times(1_000, 2_000, 1_000, 4, 50, 1_000, 200, 1_200, 30_000);
+        new Times(
+            /* connectMillis= */ 1_000,
+            /* handshakeMillis= */ 2_000,
+            /* pingMillis= */ 1_000,
+            /* pingsUnansweredMax= */ 4,
+            /* reconnectMillisMin= */ 50,
+            /* reconnectMillisMax= */ 1_000,
+            /* probeMillis= */ 200,
+            /* foundingMillis= */ 1_200,
+            /* snapshotStallMillis= */ 30_000);
 
     public Times {
       Invariant.check(

@@ -41,7 +41,7 @@ final class BackupCommands {
       return new Failure.TooManySchedules(BackupLimits.SCHEDULES_MAX);
     }
     BackupSchedule schedule =
-        known == null ? new BackupSchedule(every, now, null, null, null) : known.withEvery(every);
+        known == null ? BackupSchedule.unused(every, now) : known.withEvery(every);
     long time = now.wallMillis();
     Claim held = schedule.claim();
     BackupPeriod result;

@@ -172,13 +172,22 @@ public final class InitialStateReader {
             // LockEvents reports this as a vacant election.
             case ELECTION -> LockChange.RELEASED;
           };
-      return item(LockEvents.of(state.revision(), 0, free, lock, null, "", null));
+      return lockItem(free, lock, null);
     }
     MapCursor<TicketId, Grant> grants = lock.grants().cursor();
-    return concat(
-        grants::nextValue,
-        grant ->
-            item(LockEvents.of(state.revision(), 0, LockChange.ACQUIRED, lock, grant, "", null)));
+    return concat(grants::nextValue, grant -> lockItem(LockChange.ACQUIRED, lock, grant));
+  }
+
+  private InitialStateCursor lockItem(LockChange change, Lock lock, @Nullable Grant grant) {
+    return item(
+        LockEvents.of(
+            state.revision(),
+            /* ordinal= */ 0,
+            change,
+            lock,
+            grant,
+            /* reason= */ "",
+            /* times= */ null));
   }
 
   /** One item for a live lease if watches will report its end, otherwise no item. */

@@ -317,7 +317,7 @@ final class KeyCommands {
       return null;
     }
     if (record == null) {
-      return new ConditionFailed(null, null, null);
+      return ConditionFailed.NO_KEY;
     }
     return returnCurrent
         ? new ConditionFailed(record.meta(), record.value(), record.contentType())

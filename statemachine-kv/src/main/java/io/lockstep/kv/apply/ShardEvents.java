@@ -57,7 +57,7 @@ final class ShardEvents {
 
   /** The event that would create a group without workers. */
   static Event ofGroup(long revision, ShardGroup group) {
-    return of(revision, 0, ShardChange.RESIZED, group, null, List.of(), 0);
+    return initial(revision, ShardChange.RESIZED, group, null, List.of());
   }
 
   /** The events that would create a worker with its shards. */
@@ -65,13 +65,13 @@ final class ShardEvents {
     List<Event> events = new ArrayList<>();
     events.add(
         worker.isAway()
-            ? of(revision, 0, ShardChange.AWAY, group, worker, worker.reserved().list(), 0)
-            : of(revision, 0, ShardChange.JOINED, group, worker, List.of(), 0));
+            ? initial(revision, ShardChange.AWAY, group, worker, worker.reserved().list())
+            : initial(revision, ShardChange.JOINED, group, worker, List.of()));
     if (worker.draining()) {
-      events.add(of(revision, 0, ShardChange.DRAINING, group, worker, List.of(), 0));
+      events.add(initial(revision, ShardChange.DRAINING, group, worker, List.of()));
     }
     if (worker.removed()) {
-      events.add(of(revision, 0, ShardChange.REMOVED, group, worker, List.of(), 0));
+      events.add(initial(revision, ShardChange.REMOVED, group, worker, List.of()));
     }
     SortedMap<Long, List<Integer>> byToken = new TreeMap<>();
     for (Integer shard : worker.owned().list()) {
@@ -82,8 +82,17 @@ final class ShardEvents {
     byToken.forEach((token, shards) ->
         events.add(of(revision, 0, ShardChange.ACQUIRED, group, worker, shards, token)));
     if (!worker.moving().isEmpty()) {
-      events.add(of(revision, 0, ShardChange.MOVING, group, worker, worker.moving().list(), 0));
+      events.add(initial(revision, ShardChange.MOVING, group, worker, worker.moving().list()));
     }
     return events;
+  }
+
+  private static Event initial(
+      long revision,
+      ShardChange change,
+      ShardGroup group,
+      @Nullable ShardWorker worker,
+      List<Integer> shards) {
+    return of(revision, /* ordinal= */ 0, change, group, worker, shards, /* token= */ 0);
   }
 }

@@ -35,7 +35,7 @@ final class TreeSteps {
     final TreeError error;
 
     private Refusal(TreeError error) {
-      super(null, null, false, false);
+      super(null, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
       this.error = error;
     }
   }

@@ -17,7 +17,9 @@ public sealed interface Failure extends Result {
    */
   record ConditionFailed(
       @Nullable KeyMeta current, @Nullable Bytes value, @Nullable String contentType)
-      implements Failure {}
+      implements Failure {
+    public static final ConditionFailed NO_KEY = new ConditionFailed(null, null, null);
+  }
 
   /**
    * A put requested to keep the lease of its key, but the key does not exist. The key may have been

@@ -286,7 +286,7 @@ final class FailureCodec {
 
   private static ConditionFailed readConditionFailed(ByteReader in) {
     if (!in.bool()) {
-      return new ConditionFailed(null, null, null);
+      return ConditionFailed.NO_KEY;
     }
     KeyMeta current = ResultCodec.readMeta(in);
     return in.bool()

@@ -93,22 +93,22 @@ public record Limits(
   public static final Limits DEFAULT =
       new Limits(
           SMALL_VALUE_BYTES_MAX,
-          10_000,
-          3_600_000,
-          0,
-          1_000,
+          /* historyRevisionsMin= */ 10_000,
+          /* historyMillisMax= */ 3_600_000,
+          /* quotaBytes= */ 0,
+          /* leaseTtlMillisMin= */ 1_000,
           LEASE_TTL_MILLIS_HIGHEST,
-          10_000,
+          /* keysOnLeaseMax= */ 10_000,
           SMALL_RANGE_KEYS_MAX,
-          10_000,
-          100_000,
-          3_600_000,
-          3_000,
-          200_000,
-          86_400_000,
-          60_000,
-          4096,
-          10_000);
+          /* waitersOnLockMax= */ 10_000,
+          /* idleLocksMax= */ 100_000,
+          /* idleLockMillis= */ 3_600_000,
+          /* serverSilenceMillis= */ 3_000,
+          /* storedAnswersMax= */ 200_000,
+          /* storedAnswerMillisMax= */ 86_400_000,
+          /* storedAnswerMillisMin= */ 60_000,
+          /* storedAnswerBytesMax= */ 4096,
+          /* endedLeasesMax= */ 10_000);
 
   /** The maximum length in bytes of a key in a cluster at {@code level}. The minimum is 1. */
   public static int keyBytesMax(int level) {

@@ -8,20 +8,20 @@ package io.lockstep.kv.command;
  */
 public enum RequestPriority {
   /** Renews, releases or confirms something that a client has. */
-  RENEW(0, 16, false),
+  RENEW(0, /* share= */ 16, /* growsState= */ false),
   /** Creates a lease or acquires a lock. */
-  ACQUIRE(1, 15, true),
+  ACQUIRE(1, /* share= */ 15, /* growsState= */ true),
   /** Removes keys. */
-  REMOVE(2, 14, false),
+  REMOVE(2, /* share= */ 14, /* growsState= */ false),
   /** Writes keys. */
-  WRITE(3, 14, true),
+  WRITE(3, /* share= */ 14, /* growsState= */ true),
   /**
    * Internal commands, and those that an operator needs when the cluster is full, such as a new
    * quota.
    */
-  SERVICE(4, 16, false),
+  SERVICE(4, /* share= */ 16, /* growsState= */ false),
   /** Takes ids of a sequence, or a worker id. */
-  IDS(5, 14, true);
+  IDS(5, /* share= */ 14, /* growsState= */ true);
 
   private static final int WHOLE = 16;
 

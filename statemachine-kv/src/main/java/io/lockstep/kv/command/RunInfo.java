@@ -33,14 +33,17 @@ public record RunInfo(
 
   /** A schedule makes a lock a job, and replaces an interval. */
   public RunInfo with(@Nullable DueTime time) {
-    return time == null ? this : new RunInfo(true, 0, owner, waits, result, time, false);
+    return time == null ? this : asJob(time, /* withdraws= */ false);
   }
 
   /** Has no effect unless the request states a job with neither a schedule nor an interval. */
   public RunInfo withdrawingSchedule() {
-    return isJob && everyMillis == 0 && due == null
-        ? new RunInfo(true, 0, owner, waits, result, null, true)
-        : this;
+    return isJob && everyMillis == 0 && due == null ? asJob(null, /* withdraws= */ true) : this;
+  }
+
+  private RunInfo asJob(@Nullable DueTime time, boolean withdraws) {
+    return new RunInfo(
+        /* isJob= */ true, /* everyMillis= */ 0, owner, waits, result, time, withdraws);
   }
 
   public boolean isNone() {

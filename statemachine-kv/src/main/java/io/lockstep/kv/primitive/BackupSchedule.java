@@ -83,9 +83,14 @@ public record BackupSchedule(
     return new BackupSchedule(changedMillis, since, claim, last, failure);
   }
 
+  /** A schedule without a claim, a backup or a failure. */
+  public static BackupSchedule unused(long everyMillis, Moment since) {
+    return new BackupSchedule(everyMillis, since, null, null, null);
+  }
+
   /** The schedule in a restored cluster, which has no backup of its own yet. */
   public BackupSchedule restored() {
-    return new BackupSchedule(everyMillis, since, null, null, null);
+    return unused(everyMillis, since);
   }
 
   /**

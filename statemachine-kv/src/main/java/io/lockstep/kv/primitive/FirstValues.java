@@ -14,7 +14,8 @@ import io.lockstep.kv.map.Digest;
  */
 public record FirstValues(long id, long stamp, long fence) {
   /** The first values in a cluster that was never restored. */
-  public static final FirstValues OF_FIRST_EPOCH = new FirstValues(1, 1, 0);
+  public static final FirstValues OF_FIRST_EPOCH =
+      new FirstValues(/* id= */ 1, /* stamp= */ 1, /* fence= */ 0);
 
   /**
    * How far the first stamp is after the time of the restore. It covers the stamps that a leader

@@ -159,14 +159,14 @@ public record ShardWorker(
     return new ShardWorker(
         name,
         options,
-        null,
-        false,
-        false,
-        now + grace,
+        /* lease= */ null,
+        /* removed= */ false,
+        /* draining= */ false,
+        /* graceEndMillis= */ now + grace,
         new WorkerTimes(used, 0, 0),
-        ShardSet.EMPTY,
-        ShardSet.EMPTY,
-        shards);
+        /* kept= */ ShardSet.EMPTY,
+        /* moving= */ ShardSet.EMPTY,
+        /* reserved= */ shards);
   }
 
   ShardWorker with(ShardSet newKept, ShardSet newMoving, ShardSet newReserved) {

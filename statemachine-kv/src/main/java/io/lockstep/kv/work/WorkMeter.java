@@ -21,7 +21,7 @@ public final class WorkMeter {
     private static final long serialVersionUID = 1L;
 
     private BudgetExceeded() {
-      super(null, null, false, false);
+      super(null, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
     }
   }
 

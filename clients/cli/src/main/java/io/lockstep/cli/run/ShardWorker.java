@@ -17,7 +17,7 @@ final class ShardWorker implements ShardGroup.Listener {
     private static final long serialVersionUID = 1;
 
     CommandFailed(String reason) {
-      super(reason, null, false, false);
+      super(reason, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
     }
 
     @Override

@@ -59,7 +59,13 @@ final class SaslCredentials {
                     "zk-sasl-md5",
                     null,
                     this::answer)
-                : Sasl.createSaslClient(new String[] {"GSSAPI"}, null, service, host, null, null));
+                : Sasl.createSaslClient(
+                    new String[] {"GSSAPI"},
+                    /* authorizationId= */ null,
+                    service,
+                    host,
+                    /* props= */ null,
+                    /* cbh= */ null));
     byte[] token =
         client.hasInitialResponse()
             ? asSubject(() -> client.evaluateChallenge(new byte[0]))

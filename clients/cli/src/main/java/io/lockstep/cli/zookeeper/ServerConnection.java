@@ -80,7 +80,15 @@ final class ServerConnection implements AutoCloseable {
   }
 
   private void handshake(long lastZxid, int wantedMillis) throws IOException {
-    write(frame(new ConnectRequest(0, lastZxid, wantedMillis, 0, new byte[16], false)));
+    write(
+        frame(
+            new ConnectRequest(
+                /* protocolVersion= */ 0,
+                lastZxid,
+                wantedMillis,
+                /* sessionId= */ 0,
+                /* passwd= */ new byte[16],
+                /* readOnly= */ false)));
     int length = readLength();
     if (length > HANDSHAKE_BYTES_MAX) {
       throw new IOException("the port does not speak ZooKeeper's protocol, or it needs TLS");

@@ -81,7 +81,7 @@ public final class RequestOption implements Condition, Consistency {
 
   /** Adds this option to a put in a transaction. */
   void addTo(Json step) {
-    if (name.regionMatches(true, 0, "if", 0, 2)) {
+    if (name.regionMatches(/* ignoreCase= */ true, 0, "if", 0, "if".length())) {
       throw new IllegalArgumentException(
           "A step cannot have a condition. Pass a Comparison to Transaction.when.");
     }

@@ -88,19 +88,19 @@ public record Settings(
     List<String> socket = List.of(Endpoint.UNIX + file);
     return new Settings(
         socket,
-        null,
-        null,
-        null,
+        /* certificates= */ null,
+        /* token= */ null,
+        /* tokenSource= */ null,
         timeout,
         owner,
-        null,
+        /* sslContext= */ null,
         onQueued,
         clock,
         resolver,
         resources,
         logger,
         keepsOrder,
-        false);
+        /* isAmbient= */ false);
   }
 
   boolean hasToken() {

@@ -23,19 +23,19 @@ final class WatchClient implements AutoCloseable {
   }
 
   Watch.Builder watch(Bytes key) {
-    return new Builder(this, new Target("key", key, false, false, 0, false));
+    return builder("key", key);
   }
 
   PrefixCache cache(Bytes prefix) throws InterruptedException {
-    ResumingWatch frames = ResumingWatch.open(api, new Target("key", prefix, true, true, 0, false));
-    WatchedPrefix cache = new WatchedPrefix(frames, running, api);
+    Target target = builder("key", prefix).prefix().initial().target();
+    WatchedPrefix cache = new WatchedPrefix(ResumingWatch.open(api, target), running, api);
     cache.load(api.settings().timeout());
     return cache;
   }
 
   LeaderObserver observe(String election, Consumer<Optional<Leader>> listener)
       throws InterruptedException {
-    Target target = new Target("election", Bytes.of(election), false, true, 0, false);
+    Target target = builder("election", Bytes.of(election)).initial().target();
     WatchedElection observer =
         new WatchedElection(api, election, ResumingWatch.open(api, target), running, listener);
     observer.load();
@@ -44,9 +44,22 @@ final class WatchClient implements AutoCloseable {
 
   /** Returns the watch of a worker's shards, which has not started. */
   WatchThread ofWorker(WorkerLease lease, WatchThread.Receiver receiver) {
-    Target target = new Target("shard", Bytes.of(lease.group()), false, true, 0, false);
+    Target target = builder("shard", Bytes.of(lease.group())).initial().target();
     return new WatchThread(
         ResumingWatch.unconnected(api, target, lease.id.lease()), receiver, running);
+  }
+
+  /** Selects the next changes of one object. */
+  private Builder builder(String kind, Bytes name) {
+    return new Builder(
+        this,
+        new Target(
+            kind,
+            name,
+            /* prefix= */ false,
+            /* initial= */ false,
+            /* from= */ 0,
+            /* previous= */ false));
   }
 
   private Watch open(Target target) {
@@ -66,7 +79,7 @@ final class WatchClient implements AutoCloseable {
 
   private record Builder(WatchClient client, Target target) implements Watch.Builder {
     @Override
-    public Watch.Builder prefix() {
+    public Builder prefix() {
       return with(true, target.initial(), target.from());
     }
 
@@ -84,7 +97,7 @@ final class WatchClient implements AutoCloseable {
     }
 
     @Override
-    public Watch.Builder initial() {
+    public Builder initial() {
       return with(target.prefix(), true, 0);
     }
 
