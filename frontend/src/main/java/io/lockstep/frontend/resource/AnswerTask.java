@@ -42,15 +42,17 @@ public abstract class AnswerTask extends LoopTask implements SubmissionCallback 
   /** Called on the loop, even if the exchange has ended. */
   protected void arrived(SubmissionResult given) {
     if (exchange.isOver()) {
-      return;
-    }
-    if (given instanceof SubmissionResult.Done done
+      undelivered(given);
+    } else if (given instanceof SubmissionResult.Done done
         && done.applied().result() instanceof Failure.Forbidden) {
       exchange.run(() -> exchange.identity().unlessTokenIsRefused(() -> answered(given)));
     } else {
       exchange.run(() -> answered(given));
     }
   }
+
+  /** Called on the loop, instead of {@link #answered}, if the exchange has ended. */
+  protected void undelivered(SubmissionResult given) {}
 
   /** Called on the loop if the client is still waiting. */
   protected abstract void answered(SubmissionResult given);

@@ -53,6 +53,10 @@ record AcquireBody(
     return new AcquireBody(holder, request.withWait(waitMillis), queueTtlMillis, signed, schedule);
   }
 
+  boolean isDurable() {
+    return queueTtlMillis > 0;
+  }
+
   @Nullable DueTime due() {
     return schedule == null ? null : schedule.due();
   }

@@ -105,10 +105,9 @@ final class LockAcquisition {
       grants.requireKey();
     }
     RequestKey key = RequestKeys.of(exchange, json);
-    boolean durable = options.queueTtlMillis() > 0;
     // A durable ticket stays queued even when no request is waiting for it, so the command itself
     // does not wait. Instead, this node polls the ticket for as long as the client waits.
-    long waitMillis = durable ? 0 : options.request().waitMillis();
+    long waitMillis = options.isDurable() ? 0 : options.request().waitMillis();
     LockAcquire command =
         new LockAcquire(
             names,
@@ -116,7 +115,7 @@ final class LockAcquisition {
             options.request().withWait(waitMillis),
             options.queueTtlMillis(),
             coordinator.server(),
-            durable || key != null,
+            options.isDurable() || key != null,
             coordinator.nonce(),
             waitMillis > 0,
             IntentHeaders.read(exchange));
@@ -134,12 +133,8 @@ final class LockAcquisition {
       @Nullable RequestKey key,
       String path,
       AcquireBody options) {
-    boolean durable = options.queueTtlMillis() > 0;
     long deadline = exchange.deadlineNanos(options.request().waitMillis());
-    Reply reply =
-        durable
-            ? new DurableReply(exchange, options, deadline, path)
-            : new Reply(exchange, options, deadline);
+    Reply reply = new Reply(exchange, options, deadline, path);
     LockWait lockWait =
         coordinator.acquire(
             exchange
@@ -147,7 +142,7 @@ final class LockAcquisition {
                 .request(key, command)
                 .with(RunHeaders.read(exchange).with(options.due())),
             command,
-            durable
+            options.isDurable()
                 ? deadline - TimeUnit.MILLISECONDS.toNanos(options.request().waitMillis())
                 : deadline,
             reply);
@@ -170,43 +165,78 @@ final class LockAcquisition {
   }
 
   /**
-   * Responds with the result, and releases the grant if the client disconnects before it gets the
-   * response.
+   * Takes the result of the command to the client, in steps that call only later ones: wait for a
+   * durable ticket, sign the grant, read its due time, and respond. A request skips the steps that
+   * it has not asked for. Each step that waits gives up the result if the client disconnects.
    */
-  private class Reply extends AnswerTask {
-    final AcquireBody options;
-    final long deadlineNanos;
+  private final class Reply extends AnswerTask {
+    private final AcquireBody options;
+    private final long deadlineNanos;
+    private final String path;
 
     /** Accessed only on the event loop, and set before the result can arrive there. */
     @Nullable LockWait lockWait;
 
-    Reply(Exchange exchange, AcquireBody options, long deadlineNanos) {
+    Reply(Exchange exchange, AcquireBody options, long deadlineNanos, String path) {
       super(exchange);
       this.options = options;
       this.deadlineNanos = deadlineNanos;
+      this.path = path;
     }
 
     @Override
-    protected void arrived(SubmissionResult result) {
-      if (exchange().isOver()) {
-        giveUp(result);
-      }
-      super.arrived(result);
-    }
-
-    /**
-     * Releases the grant or cancels the ticket in {@code result}, because the client has
-     * disconnected.
-     */
-    final void giveUp(SubmissionResult result) {
-      LockWait wait = lockWait;
-      if (wait != null) {
-        wait.undelivered(result);
-      }
+    protected void undelivered(SubmissionResult result) {
+      giveUp(result);
     }
 
     @Override
     protected void answered(SubmissionResult result) {
+      if (options.isDurable()
+          && result instanceof SubmissionResult.Done done
+          && done.applied().result() instanceof Result.LockQueued queued) {
+        awaitTicket(done, queued);
+      } else {
+        sign(result);
+      }
+    }
+
+    /** Waits until the durable ticket is granted, or the client's wait times out. */
+    private void awaitTicket(SubmissionResult.Done acquired, Result.LockQueued queued) {
+      boolean replayed = acquired.applied().replayed();
+      if (options.request().waitMillis() == 0 && !replayed) {
+        afterWait(acquired);
+        return;
+      }
+      // A replayed result may be out of date, so in that case the wait begins with a new poll. The
+      // poll also restarts the ticket's queue_ttl.
+      TicketWait wait =
+          coordinator.poll(
+              queued.name(),
+              queued.ticket(),
+              replayed ? null : acquired,
+              options.request().waitMillis(),
+              deadlineNanos,
+              new AnswerTask(exchange()) {
+                @Override
+                protected void answered(SubmissionResult polled) {
+                  afterWait(latest(acquired, polled));
+                }
+              });
+      exchange()
+          .onDisconnect(() -> {
+            wait.cancel();
+            giveUp(acquired);
+          });
+    }
+
+    private void afterWait(SubmissionResult.Done done) {
+      if (done.applied().result() instanceof Result.LockQueued queued) {
+        TicketRequests.setLocation(exchange(), path, queued.ticket());
+      }
+      sign(done);
+    }
+
+    private void sign(SubmissionResult result) {
       if (options.signed()
           && result instanceof SubmissionResult.Done done
           && done.applied().result() instanceof Result.LockGranted granted) {
@@ -216,13 +246,13 @@ final class LockAcquisition {
             TicketRequests.names(granted),
             granted.lease(),
             deadlineNanos,
-            signed -> finish(done, signed));
+            signed -> readDue(done, signed));
       } else {
-        finish(result, null);
+        readDue(result, null);
       }
     }
 
-    private void finish(SubmissionResult result, GrantSigner.@Nullable SignedGrants signed) {
+    private void readDue(SubmissionResult result, GrantSigner.@Nullable SignedGrants signed) {
       ScheduleFields schedule = options.schedule();
       if (schedule != null
           && result instanceof SubmissionResult.Done done
@@ -246,88 +276,33 @@ final class LockAcquisition {
         SubmissionResult result, GrantSigner.@Nullable SignedGrants signed, @Nullable String due) {
       TicketRequests.answer(exchange(), options.request().permits(), signed, due, result);
     }
+
+    /**
+     * Releases the grant or cancels the ticket in {@code result}, which the client never learns. A
+     * request with an idempotency key keeps them, because a retry can still get them.
+     */
+    private void giveUp(SubmissionResult result) {
+      LockWait wait = lockWait;
+      if (wait != null) {
+        wait.undelivered(result);
+      }
+    }
   }
 
   /**
-   * Responds with the grant, or with the durable ticket if the wait times out. A client that
-   * disconnects before that never learns its ticket, so its waiter is removed from the queue. The
-   * exception is a request with an idempotency key, because a retry can still get the ticket.
+   * The result of the poll, with the {@code replayed} flag of the acquire. If the poll has failed,
+   * the client still gets the ticket of its waiter.
    */
-  private final class DurableReply extends Reply {
-    private final String path;
-
-    DurableReply(Exchange exchange, AcquireBody options, long deadlineNanos, String path) {
-      super(exchange, options, deadlineNanos);
-      this.path = path;
+  private static SubmissionResult.Done latest(
+      SubmissionResult.Done acquired, SubmissionResult polled) {
+    if (!(polled instanceof SubmissionResult.Done done)) {
+      return acquired;
     }
-
-    @Override
-    protected void answered(SubmissionResult result) {
-      if (result instanceof SubmissionResult.Done done
-          && done.applied().result() instanceof Result.LockQueued queued) {
-        queued(done, queued);
-      } else {
-        super.answered(result);
-      }
-    }
-
-    private void queued(SubmissionResult.Done done, Result.LockQueued queued) {
-      boolean replayed = done.applied().replayed();
-      if (options.request().waitMillis() == 0 && !replayed) {
-        setLocation(done);
-        super.answered(done);
-        return;
-      }
-      // A replayed result may be out of date, so in that case the wait begins with a new poll. The
-      // poll also restarts the ticket's queue_ttl.
-      TicketWait wait =
-          coordinator.poll(
-              queued.name(),
-              queued.ticket(),
-              replayed ? null : done,
-              options.request().waitMillis(),
-              deadlineNanos,
-              new PollReply(done));
-      exchange()
-          .onDisconnect(() -> {
-            wait.cancel();
-            giveUp(done);
-          });
-    }
-
-    private void setLocation(SubmissionResult.Done done) {
-      if (done.applied().result() instanceof Result.LockQueued queued) {
-        TicketRequests.setLocation(exchange(), path, queued.ticket());
-      }
-    }
-
-    /** Responds when the client's wait for the durable ticket has ended. */
-    private final class PollReply extends AnswerTask {
-      private final SubmissionResult.Done queued;
-
-      PollReply(SubmissionResult.Done queued) {
-        super(DurableReply.this.exchange());
-        this.queued = queued;
-      }
-
-      @Override
-      protected void answered(SubmissionResult result) {
-        // If the poll failed, the client still gets the ticket of its waiter.
-        SubmissionResult.Done latest =
-            result instanceof SubmissionResult.Done done ? withReplayed(done) : queued;
-        setLocation(latest);
-        DurableReply.super.answered(latest);
-      }
-
-      /** Returns the result of the poll with the {@code replayed} flag of the acquire request. */
-      private SubmissionResult.Done withReplayed(SubmissionResult.Done done) {
-        AppliedResult polled = done.applied();
-        return new SubmissionResult.Done(
-            new AppliedResult(
-                polled.index(), polled.revision(), queued.applied().replayed(), polled.result()),
-            done.timing(),
-            done.countedFromNanos());
-      }
-    }
+    AppliedResult applied = done.applied();
+    return new SubmissionResult.Done(
+        new AppliedResult(
+            applied.index(), applied.revision(), acquired.applied().replayed(), applied.result()),
+        done.timing(),
+        done.countedFromNanos());
   }
 }
