@@ -1,6 +1,10 @@
 package io.lockstep.etcd;
 
 import static io.lockstep.etcd.Conversions.toByteString;
+import static io.lockstep.etcd.proto.Permission.Type.READ;
+import static io.lockstep.etcd.proto.Permission.Type.READWRITE;
+import static io.lockstep.etcd.proto.Permission.Type.UNRECOGNIZED;
+import static io.lockstep.etcd.proto.Permission.Type.WRITE;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.etcd.proto.AuthRoleAddRequest;
@@ -10,14 +14,15 @@ import io.lockstep.etcd.proto.AuthRoleGetResponse;
 import io.lockstep.etcd.proto.AuthRoleGrantPermissionRequest;
 import io.lockstep.etcd.proto.AuthRoleListResponse;
 import io.lockstep.etcd.proto.AuthRoleRevokePermissionRequest;
-import io.lockstep.etcd.proto.Permission;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Role;
+import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,14 +47,19 @@ final class RoleCalls {
           "a role has at most " + Role.PERMISSIONS_MAX + " permissions: use a second role");
 
   /** In etcd, every user may use leases, list the members and read their status. */
-  private static final List<io.lockstep.kv.command.Permission> OF_NEW_ROLE =
-      List.of(readable(ObjectKind.LEASE, true), readable(ObjectKind.CLUSTER, false));
+  private static final List<Permission> OF_NEW_ROLE =
+      List.of(onAll(ObjectKind.LEASE, Verb.READ, Verb.WRITE), onAll(ObjectKind.CLUSTER, Verb.READ));
 
   private RoleCalls() {}
 
-  private static io.lockstep.kv.command.Permission readable(ObjectKind kind, boolean writable) {
-    return new io.lockstep.kv.command.Permission(
-        kind, io.lockstep.kv.command.Permission.ALL_NAMES, true, writable, false);
+  private static Permission onAll(ObjectKind kind, Verb... verbs) {
+    List<Verb> has = List.of(verbs);
+    return new Permission(
+        kind,
+        Permission.ALL_NAMES,
+        has.contains(Verb.READ),
+        has.contains(Verb.WRITE),
+        has.contains(Verb.ADMIN));
   }
 
   static void list(EtcdCall call) {
@@ -126,15 +136,9 @@ final class RoleCalls {
         client -> client.roles().contains(name),
         view -> {
           boolean isRoot = name.equals(Role.ROOT) && showsRoot(call, view);
-          List<io.lockstep.kv.command.Permission> permissions =
+          List<Permission> permissions =
               isRoot
-                  ? List.of(
-                      new io.lockstep.kv.command.Permission(
-                          ObjectKind.KEY,
-                          io.lockstep.kv.command.Permission.ALL_NAMES,
-                          true,
-                          true,
-                          true))
+                  ? List.of(onAll(ObjectKind.KEY, Verb.READ, Verb.WRITE, Verb.ADMIN))
                   : role(view.access(), name).permissions();
           AuthRoleGetResponse.Builder response = AuthRoleGetResponse.newBuilder();
           permissions.stream()
@@ -144,13 +148,12 @@ final class RoleCalls {
         });
   }
 
-  private static void addTo(
-      AuthRoleGetResponse.Builder response, io.lockstep.kv.command.Permission permission) {
+  private static void addTo(AuthRoleGetResponse.Builder response, Permission permission) {
     KeyRange names = permission.names();
     Bytes end = names.end();
     var added = response.addPermBuilder().setKey(toByteString(names.from()));
     if (permission.write()) {
-      added.setPermType(permission.read() ? Permission.Type.READWRITE : Permission.Type.WRITE);
+      added.setPermType(permission.read() ? READWRITE : WRITE);
     }
     if (end == null) {
       added.setRangeEnd(ALL_FROM_KEY);
@@ -188,23 +191,17 @@ final class RoleCalls {
     if (bound != null) {
       throw EtcdKeys.tooLong("key in a permission", bound, Limits.NAME_BYTES_MAX);
     }
-    Permission.Type type = request.getPerm().getPermType();
-    if (type == Permission.Type.UNRECOGNIZED) {
+    var type = request.getPerm().getPermType();
+    if (type == UNRECOGNIZED) {
       throw EtcdException.unknownValue("permType");
     }
     if (name.equals(Role.ROOT)) {
       return null;
     }
-    List<io.lockstep.kv.command.Permission> permissions =
-        new ArrayList<>(role(table, name).permissions());
+    List<Permission> permissions = new ArrayList<>(role(table, name).permissions());
     permissions.removeIf(one -> one.on() == ObjectKind.KEY && one.names().equals(names));
     permissions.add(
-        new io.lockstep.kv.command.Permission(
-            ObjectKind.KEY,
-            names,
-            type != Permission.Type.WRITE,
-            type != Permission.Type.READ,
-            false));
+        new Permission(ObjectKind.KEY, names, type != WRITE, type != READ, /* admin= */ false));
     if (permissions.size() > Role.PERMISSIONS_MAX) {
       throw new EtcdException(TOO_MANY_PERMISSIONS);
     }
@@ -218,7 +215,7 @@ final class RoleCalls {
   private static AccessChange revoke(AccessTable table, AuthRoleRevokePermissionRequest request) {
     Role role = roleToReduce(table, request.getRole());
     KeyRange names = EtcdRange.range(request.getKey(), request.getRangeEnd());
-    List<io.lockstep.kv.command.Permission> permissions = new ArrayList<>(role.permissions());
+    List<Permission> permissions = new ArrayList<>(role.permissions());
     if (!permissions.removeIf(one -> one.on() == ObjectKind.KEY && one.names().equals(names))) {
       throw new EtcdException(NOT_GRANTED);
     }

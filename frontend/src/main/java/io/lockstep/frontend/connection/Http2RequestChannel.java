@@ -35,7 +35,7 @@ final class Http2RequestChannel implements RequestChannel, SendQueue {
   private final Http2Stream stream;
   private final Http2Head head;
   private final Http2Body body;
-  private final Http2Headers responseHeaders = new DefaultHttp2Headers(false, true, 16);
+  private final Http2Headers responseHeaders = newHeaders(16);
   private Runnable onReset = () -> {};
   private boolean headWritten;
   private boolean responseEnded;
@@ -196,7 +196,7 @@ final class Http2RequestChannel implements RequestChannel, SendQueue {
       trailers.forEach(this::putHeader);
       writeHead(HttpResponseStatus.OK.code(), true);
     } else {
-      Http2Headers block = new DefaultHttp2Headers(false, true, trailers.size());
+      Http2Headers block = newHeaders(trailers.size());
       trailers.forEach(block::set);
       if (!headWritten) {
         begin(HttpResponseStatus.OK.code());
@@ -336,5 +336,9 @@ final class Http2RequestChannel implements RequestChannel, SendQueue {
     } else if (unsentBytes == 0 && nowNanos - progressNanos > DRAIN_NANOS && body.isPending()) {
       reset(Http2Error.NO_ERROR);
     }
+  }
+
+  private static Http2Headers newHeaders(int expected) {
+    return new DefaultHttp2Headers(/* validate= */ false, /* validateValues= */ true, expected);
   }
 }

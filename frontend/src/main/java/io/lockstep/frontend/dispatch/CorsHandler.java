@@ -58,7 +58,7 @@ final class CorsHandler {
     exchange
         .with(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, METHODS)
         .with(HttpHeaders.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_CACHE_SECONDS)
-        .send(NO_CONTENT, exchange.serverContext().nodeInfo().revision(), null, null);
+        .sendEmpty(NO_CONTENT, exchange.serverContext().nodeInfo().revision());
     return true;
   }
 

@@ -3,6 +3,8 @@ package io.lockstep.frontend.request;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.HexFormat;
 import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param rawQuery the text after the question mark; null for none
  */
 public record Target(String path, @Nullable String rawQuery) {
+  private static final Pattern SCHEME = Pattern.compile("(?i)https?://");
+
   /** Splits a request target in origin form or absolute form. */
   public static Target of(String uri) {
     int start = uri.startsWith("/") ? 0 : afterAuthority(uri);
@@ -61,11 +65,8 @@ public record Target(String path, @Nullable String rawQuery) {
   }
 
   private static int afterAuthority(String uri) {
-    int authority = uri.regionMatches(true, 0, "http://", 0, 7) ? 7 : -1;
-    if (authority < 0 && uri.regionMatches(true, 0, "https://", 0, 8)) {
-      authority = 8;
-    }
-    int slash = authority < 0 ? -1 : uri.indexOf('/', authority);
+    Matcher scheme = SCHEME.matcher(uri);
+    int slash = scheme.lookingAt() ? uri.indexOf('/', scheme.end()) : -1;
     if (slash < 0) {
       throw new ProblemException(ProblemCode.BAD_TARGET, "the request target has no path");
     }

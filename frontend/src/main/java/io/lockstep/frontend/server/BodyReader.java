@@ -8,6 +8,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,7 @@ final class BodyReader implements BodyListener {
           ProblemCode.UNSUPPORTED_MEDIA, "a body must have no Content-Encoding");
     }
     String type = exchange.header(HttpHeaders.CONTENT_TYPE);
-    if (type != null && type.regionMatches(true, 0, "multipart/", 0, 10)) {
+    if (type != null && type.toLowerCase(Locale.ROOT).startsWith("multipart/")) {
       throw new ProblemException(ProblemCode.UNSUPPORTED_MEDIA, "a body must not be multipart");
     }
   }

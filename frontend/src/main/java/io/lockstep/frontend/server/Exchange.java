@@ -413,9 +413,13 @@ public final class Exchange {
   }
 
   /** Responds with {@code body}. */
-  public void send(
-      int status, long revision, @Nullable CharSequence contentType, @Nullable Buffer body) {
+  public void send(int status, long revision, CharSequence contentType, @Nullable Buffer body) {
     response.send(status, revision, contentType, body);
+  }
+
+  /** Responds without a body. */
+  public void sendEmpty(int status, long revision) {
+    response.send(status, revision, null, null);
   }
 
   /** Closes the connection after its open requests. The response announces the close. */

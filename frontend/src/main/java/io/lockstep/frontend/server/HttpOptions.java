@@ -100,7 +100,14 @@ public record HttpOptions(
       long etcdProgressMillis) {
 
     /** The documented defaults. */
-    public static final Times DEFAULT = new Times(10_000, 10_000, 75_000, 60_000, 4_000, 1_000);
+    public static final Times DEFAULT =
+        new Times(
+            /* bodyMillisMax= */ 10_000,
+            /* firstRequestMillisMax= */ 10_000,
+            /* idleMillisMax= */ 75_000,
+            /* streamStalledMillisMax= */ 60_000,
+            /* progressMillis= */ 4_000,
+            /* slowWriteMillis= */ 1_000);
 
     public Times {
       Invariant.check(bodyMillisMax > 0 && firstRequestMillisMax > 0, "limits are positive");

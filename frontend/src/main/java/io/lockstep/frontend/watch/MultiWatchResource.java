@@ -160,7 +160,7 @@ public final class MultiWatchResource {
           SelectionParser.ofWorker(
               selection, item.lease("lease"), error -> item.refuse("lease", error));
     }
-    long from = item.number("from", 1, 0);
+    long from = item.number("from", 1, /* absent= */ 0);
     boolean initial = item.bool("initial", false);
     boolean previous = item.bool("previous", false);
     item.finish();

@@ -65,7 +65,7 @@ public final class LeaderRedirect {
     exchange.body(body ->
         exchange
             .with(HttpHeaders.LOCATION, location)
-            .send(TEMPORARY_REDIRECT, coordinator.view().revision(), null, null));
+            .sendEmpty(TEMPORARY_REDIRECT, coordinator.view().revision()));
     return true;
   }
 

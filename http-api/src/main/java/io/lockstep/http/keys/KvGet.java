@@ -93,7 +93,7 @@ public final class KvGet {
     exchange.with(HttpHeaders.ETAG, Keys.etag(modRevision));
     String ifNoneMatch = exchange.list(HttpHeaders.IF_NONE_MATCH);
     if (ifNoneMatch != null && Conditions.matchesIfNoneMatch(ifNoneMatch, modRevision)) {
-      exchange.send(304, view.revision(), null, null);
+      exchange.sendEmpty(304, view.revision());
     } else {
       show(exchange, view, record, raw);
     }

@@ -66,7 +66,7 @@ final class TxnBody {
     }
     Bytes fence = Bytes.utf8(name);
     Keys.requireName(fence);
-    return new Compare.FenceAt(fence, json.number("token", 0, 0), operator(json));
+    return new Compare.FenceAt(fence, json.number("token", /* min= */ 0), operator(json));
   }
 
   /** The kind of the grant that a condition names; null for other conditions. */
@@ -82,7 +82,7 @@ final class TxnBody {
   private static Compare compareGrant(JsonBody json, GuardKind kind) {
     String field = kind.object().text();
     String text = json.text(field);
-    long token = json.number("token", 1, 0);
+    long token = json.number("token", 1, /* absent= */ 0);
     if (text == null || token == 0) {
       throw json.refuse("token", "is required in a condition with \"" + field + "\"");
     }
@@ -162,9 +162,10 @@ final class TxnBody {
           given.get(1), "conflicts with '" + given.getFirst() + "': send two conditions");
     }
     return switch (given.getFirst()) {
-      case "mod_revision" -> new Operand.ModRevision(json.number("mod_revision", 0, 0));
-      case "create_revision" -> new Operand.CreateRevision(json.number("create_revision", 0, 0));
-      case "version" -> new Operand.Version(json.number("version", 0, 0));
+      case "mod_revision" -> new Operand.ModRevision(json.number("mod_revision", /* min= */ 0));
+      case "create_revision" ->
+          new Operand.CreateRevision(json.number("create_revision", /* min= */ 0));
+      case "version" -> new Operand.Version(json.number("version", /* min= */ 0));
       case "lease" -> new Operand.OfLease(withoutLease ? null : json.lease("lease"));
       default -> {
         Long number = json.bareInteger("value");
@@ -282,7 +283,7 @@ final class TxnBody {
               ProblemCode.PREFIX_IS_EVERYTHING,
               "the empty prefix deletes every key: add \"all\":true to confirm"));
     }
-    return new Operation.Delete(KeyRange.prefix(key), json.number("limit", 1, 0));
+    return new Operation.Delete(KeyRange.prefix(key), json.number("limit", 1, /* absent= */ 0));
   }
 
   private static Bytes value(JsonBody json) {

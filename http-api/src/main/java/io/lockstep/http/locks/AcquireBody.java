@@ -90,8 +90,8 @@ record AcquireBody(
   }
 
   private static LockRequest permitsRequest(JsonBody json, String owner) {
-    long limit = json.number("limit", 0, -1);
-    long permits = json.number("permits", 0, 1);
+    long limit = json.number("limit", 0, /* absent= */ -1);
+    long permits = json.number("permits", 0, /* absent= */ 1);
     if (limit == -1) {
       throw JsonBody.missing("limit");
     }

@@ -66,8 +66,7 @@ record ElectionPoll(LockName name, Consistency consistency) implements LongPoll.
 
   @Override
   public void unchanged(Exchange exchange, LocalState state) {
-    Reads.local(
-        exchange, consistency, state, (x, view) -> x.send(204, view.revision(), null, null));
+    Reads.local(exchange, consistency, state, (x, view) -> x.sendEmpty(204, view.revision()));
   }
 
   @Override

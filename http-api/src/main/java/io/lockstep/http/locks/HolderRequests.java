@@ -37,7 +37,7 @@ final class HolderRequests {
 
   /** Reads the token or the lease that identifies the client's grant. */
   private static GrantReference grant(JsonBody json) {
-    long token = json.number("token", 1, 0);
+    long token = json.number("token", 1, /* absent= */ 0);
     String lease = json.text("lease");
     if ((token == 0) == (lease == null)) {
       throw JsonBody.bad("token", "or field 'lease' is required, but not both");

@@ -56,7 +56,7 @@ public final class SubtreesResource {
     exchange.refuseBody();
     AcceptHeader.json(exchange);
     String path = deletablePath(exchange);
-    long seen = exchange.query().number("preview_revision", 1, Query.EXACT_MAX, 0);
+    long seen = exchange.query().revision("preview_revision");
     exchange.query().finish();
     if (seen == 0) {
       throw Query.bad("preview_revision", "is missing: give the revision of a GET of this path");

@@ -65,6 +65,6 @@ final class TreeTargets {
 
   /** The parameter {@code limit}. */
   static int limit(Query query) {
-    return (int) query.number("limit", 1, 1_000, 100);
+    return (int) query.number("limit", 1, /* max= */ 1_000, /* absent= */ 100);
   }
 }

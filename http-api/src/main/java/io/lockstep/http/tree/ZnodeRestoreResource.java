@@ -41,7 +41,7 @@ public final class ZnodeRestoreResource {
     bodies.read(
         exchange,
         json -> {
-          long seen = json.number("preview_revision", 1, 0);
+          long seen = json.number("preview_revision", 1, /* absent= */ 0);
           List<ZnodeRestore> nodes =
               ImportBody.required(json, "nodes", json.objects("nodes", ImportBatch.NODES_MAX))
                   .stream()
@@ -81,7 +81,7 @@ public final class ZnodeRestoreResource {
     if (!ZnodePaths.isValid(path) || !ZnodePaths.isWithin(path, top)) {
       throw json.refuse("path", "must be a valid path within the subtree");
     }
-    long ttl = json.number("ttl_ms", 0, 0);
+    long ttl = json.number("ttl_ms", 0, /* absent= */ 0);
     if (ttl > TreeLimits.NODE_TTL_MILLIS_MAX) {
       throw json.refuse("ttl_ms", "must be at most " + TreeLimits.NODE_TTL_MILLIS_MAX);
     }

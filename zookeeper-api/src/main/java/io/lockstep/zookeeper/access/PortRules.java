@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record PortRules(
     int requestBytesMax, ClientAuth clientAuth, boolean localReads, @Nullable SaslRules sasl) {
   public static final PortRules DEFAULT =
-      new PortRules(TreeLimits.DATA_BYTES_MAX, ClientAuth.NEED, false, null);
+      new PortRules(TreeLimits.DATA_BYTES_MAX, ClientAuth.NEED, /* localReads= */ false, null);
 
   /** The treatment of client certificates at the port with TLS. */
   public enum ClientAuth {
