@@ -49,7 +49,7 @@ final class JsonSyntax {
   /** Parses {@code body}. Throws if it is not valid JSON. */
   static @Nullable JsonNode read(Bytes body) {
     if (!Utf8.valid(body)) {
-      // The parser would read some of these bytes as UTF-16 or UTF-32.
+      // Jackson would accept other encodings, and overlong sequences.
       throw new ProblemException(ProblemCode.BAD_JSON, "the body must be JSON in UTF-8");
     }
     try {

@@ -9,6 +9,8 @@ import java.util.Base64;
  * Writes JSON directly as UTF-8 bytes. The writer adds the commas; the caller closes each object
  * and array that it opens. Strings are escaped so that the text fits on one line. Not thread-safe.
  * {@link #clear} makes the writer empty and keeps its memory.
+ *
+ * <p>Jackson's generator is slower for keys and plain values. See docs/adr/0054-frontend.md.
  */
 public final class JsonWriter {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
@@ -76,55 +78,29 @@ public final class JsonWriter {
 
   /** Writes a field whose value is null. */
   public JsonWriter fieldNull(String name) {
-    name(name);
-    ascii("null");
-    comma = true;
-    return this;
+    return name(name).literal("null");
   }
 
   public JsonWriter value(long value) {
-    writeSeparator();
-    writeNumber(value);
-    comma = true;
-    return this;
+    return literal(Long.toString(value));
   }
 
   public JsonWriter value(boolean value) {
-    writeSeparator();
-    ascii(value ? "true" : "false");
-    comma = true;
-    return this;
+    return literal(Boolean.toString(value));
   }
 
+  /** Writes a string. Half of a surrogate pair becomes the replacement character. */
   public JsonWriter value(String value) {
-    writeSeparator();
-    put((byte) '"');
-    int length = value.length();
-    reserve(length + 16);
-    for (int i = 0; i < length; i++) {
-      char c = value.charAt(i);
-      if (c < 0x80) {
-        writeEscaped((byte) c);
-      } else {
-        i = writeNonAscii(value, i);
-      }
-    }
-    put((byte) '"');
-    comma = true;
-    return this;
+    return utf8(Bytes.utf8(Utf8.encodable(value) ? value : value.replaceAll("\\p{Cs}", "\ufffd")));
   }
 
   /** Writes UTF-8 bytes as a string. The caller has checked that they are valid. */
   public JsonWriter utf8(Bytes text) {
-    writeSeparator();
-    put((byte) '"');
-    reserve(text.length());
+    open('"').reserve(text.length());
     for (Bytes piece : text.pieces()) {
       writePiece(piece);
     }
-    put((byte) '"');
-    comma = true;
-    return this;
+    return close('"');
   }
 
   /**
@@ -135,7 +111,8 @@ public final class JsonWriter {
     if (Utf8.valid(key)) {
       return name(name).utf8(key);
     }
-    return field(name + "_b64", Base64.getUrlEncoder().withoutPadding().encodeToString(array(key)));
+    return field(
+        name + "_b64", Base64.getUrlEncoder().withoutPadding().encodeToString(key.toArray()));
   }
 
   /**
@@ -151,13 +128,9 @@ public final class JsonWriter {
 
   /** Writes bytes as a base64 string. */
   public JsonWriter base64(Bytes value) {
-    writeSeparator();
-    byte[] text = Base64.getEncoder().encode(array(value));
-    put((byte) '"');
-    bytes(text, text.length);
-    put((byte) '"');
-    comma = true;
-    return this;
+    byte[] text = Base64.getEncoder().encode(value.toArray());
+    open('"').bytes(text, text.length);
+    return close('"');
   }
 
   /** Writes the JSON of another writer as a value. */
@@ -211,8 +184,11 @@ public final class JsonWriter {
     return new String(array, 0, size, StandardCharsets.UTF_8);
   }
 
-  private static byte[] array(Bytes bytes) {
-    return bytes.toArray();
+  private JsonWriter literal(String text) {
+    writeSeparator();
+    ascii(text);
+    comma = true;
+    return this;
   }
 
   private JsonWriter open(char bracket) {
@@ -286,51 +262,6 @@ public final class JsonWriter {
         put(HEX[b & 0xf]);
       }
     }
-  }
-
-  private int writeNonAscii(String value, int index) {
-    char c = value.charAt(index);
-    int last = index;
-    int point = c;
-    if (Character.isSurrogate(c)) {
-      boolean pair =
-          Character.isHighSurrogate(c)
-              && index + 1 < value.length()
-              && Character.isLowSurrogate(value.charAt(index + 1));
-      point = pair ? Character.toCodePoint(c, value.charAt(index + 1)) : 0xfffd;
-      last = pair ? index + 1 : index;
-    }
-    if (point < 0x800) {
-      put((byte) (0xc0 | point >> 6));
-    } else {
-      if (point < 0x10000) {
-        put((byte) (0xe0 | point >> 12));
-      } else {
-        put((byte) (0xf0 | point >> 18));
-        put((byte) (0x80 | point >> 12 & 0x3f));
-      }
-      put((byte) (0x80 | point >> 6 & 0x3f));
-    }
-    put((byte) (0x80 | point & 0x3f));
-    return last;
-  }
-
-  private void writeNumber(long value) {
-    if (value < 0) {
-      ascii(Long.toString(value));
-      return;
-    }
-    int digits = 1;
-    for (long quotient = value; quotient >= 10; quotient /= 10) {
-      digits++;
-    }
-    reserve(digits);
-    long quotient = value;
-    for (int at = size + digits - 1; at >= size; at--) {
-      array[at] = (byte) ('0' + quotient % 10);
-      quotient /= 10;
-    }
-    size += digits;
   }
 
   private void ascii(String text) {

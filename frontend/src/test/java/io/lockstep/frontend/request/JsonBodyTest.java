@@ -51,6 +51,15 @@ class JsonBodyTest {
     }
   }
 
+  @Test
+  void byteOrderMarkIsAcceptedOnlyInUtf8() {
+    String text = "\ufeff{\"a\":\"b\"}";
+    assertEquals("b", JsonBody.parse(Bytes.utf8(text)).text("a"));
+    Bytes wide = Bytes.wrap(text.getBytes(java.nio.charset.StandardCharsets.UTF_16LE));
+    ProblemException rejected = assertThrows(ProblemException.class, () -> JsonBody.parse(wide));
+    assertEquals("the body must be JSON in UTF-8", rejected.getMessage());
+  }
+
   /** The parser would detect another encoding for each of these texts. */
   @Test
   void bodyThatIsNotUtf8IsRefused() {

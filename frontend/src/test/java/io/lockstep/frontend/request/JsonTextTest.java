@@ -49,6 +49,13 @@ class JsonTextTest {
   }
 
   @Test
+  void onlyAsciiIsEscapedAndHalfPairsAreReplaced() {
+    assertEquals(
+        "\"\\u0008\\u000c\\u007f\\n/\u00e9\ufffd\ufffd\ud83d\ude00\ufffd\"",
+        new JsonWriter(0).value("\b\f\u007f\n/\u00e9\ude00\ud83d\ud83d\ude00\ud83d").toString());
+  }
+
+  @Test
   void bytesAreWrittenAsTextOrBase64() throws Exception {
     long seed = 3;
     Random random = new Random(seed);
@@ -77,12 +84,14 @@ class JsonTextTest {
   }
 
   @Test
-  void eachCharacterAtEachPlaceOfAWordIsEscapedAsInAString() {
+  void eachCharacterAtEachPlaceOfAWordIsEscapedAsIfItStoodAlone() {
     for (char character = 0; character < 0x200; character++) {
+      String alone = new JsonWriter(0).value(String.valueOf(character)).toString();
+      String escape = alone.substring(1, alone.length() - 1);
       for (int place = 0; place < 3 * Long.BYTES; place++) {
         String text = "a".repeat(place) + character + "b".repeat(2 * Long.BYTES);
         assertEquals(
-            new JsonWriter(0).value(text).toString(),
+            '"' + "a".repeat(place) + escape + "b".repeat(2 * Long.BYTES) + '"',
             new JsonWriter(0).utf8(Bytes.utf8(text)).toString());
       }
     }
