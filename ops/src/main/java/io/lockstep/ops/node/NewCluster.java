@@ -198,7 +198,9 @@ public record NewCluster(
   /** Creates an empty log that continues after {@code last}. */
   private static void createLog(DataDirectory directory, NodeConfig.Journal journal, EntryId last)
       throws IOException {
-    var options = JournalOptions.of(directory);
+    JournalOptions ofNode = JournalOptions.of(directory);
+    // The node begins a new segment when it starts, so no entry ever goes into these.
+    JournalOptions options = ofNode.withSegmentBytes(ofNode.firstSegmentBytes());
     directory.hardState().save(new HardState(last.term(), null));
     SegmentStore store = journal.open(directory.log(), Disk.LOCAL);
     try (SegmentedJournal log =

@@ -39,6 +39,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,6 +111,17 @@ class NewClusterTest {
               System::nanoTime)) {
         assertEquals(meta.last(), log.last());
       }
+    }
+  }
+
+  @Test
+  void emptyLogTakesLessSpaceThanOneFullSegment() throws Exception {
+    Path data = place.resolve("n1");
+    make(data, 0);
+    try (DataDirectory directory = reopened(data);
+        Stream<Path> files = Files.walk(directory.log())) {
+      long bytes = files.mapToLong(file -> file.toFile().length()).sum();
+      assertTrue(bytes < JournalOptions.of(directory).segmentBytes(), bytes + " bytes");
     }
   }
 
