@@ -64,15 +64,14 @@ export class Credentials {
   }
 }
 
-/** Takes the same files as the command line: also UTF-16, and the API's response. */
+/** The file has the token, or the response of the API that created it. */
 function readToken(file: string): string {
   // The message has no path, which may be a token in the wrong variable.
   if (!existsSync(file)) throw new TypeError(`${TOKEN_FILE} names no file. Give the token's file.`);
-  const content = readFileSync(file);
-  const isUtf16 = ["fffe", "feff"].includes(content.toString("hex", 0, 2));
-  const text = (
-    isUtf16 ? content.toString("latin1", 2).replaceAll("\0", "") : content.toString()
-  ).trim();
+  const text = readFileSync(file, "utf8").trim();
+  if (text.includes("\0") || text.includes("\ufffd")) {
+    throw new TypeError(`${TOKEN_FILE}: ${file} is not text in UTF-8. Save it as UTF-8.`);
+  }
   return checkToken(
     `The content of ${TOKEN_FILE}`,
     text.startsWith("{") ? parseFields(text).token : text,

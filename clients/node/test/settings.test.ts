@@ -77,12 +77,22 @@ test("a token file is read in each format, and survives an empty one", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep"));
   t.after(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "token");
-  for (const content of ["\ufeffab\r\n", Buffer.from("\ufeffab", "utf16le"), '{"token":"ab"}']) {
+  for (const content of ["\ufeffab\r\n", '{"token":"ab"}']) {
     writeFileSync(file, content);
     const credentials = new Credentials(undefined, file);
     writeFileSync(file, "");
     assert.throws(() => credentials.read(), /Give only the token/);
     assert.equal(credentials.token, "ab");
+  }
+});
+
+test("a token file in UTF-16 is refused by name", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "token");
+  for (const content of ["\ufeffab", "ab"]) {
+    writeFileSync(file, content, "utf16le");
+    assert.throws(() => new Credentials(undefined, file), /token is not text in UTF-8\. Save it/);
   }
 });
 

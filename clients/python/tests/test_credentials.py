@@ -68,12 +68,19 @@ class TokenTest(FolderTestCase):
         self.file.write_text("secret-2")
         wait_until(lambda: self.uses(self.client, "secret-2"))
 
-    def test_file_may_be_utf16_or_the_response_that_created_the_token(self):
-        for encoding, content in (("utf-16", "secret-1\r\n"), ("utf-8", '{"token":"secret-1"}')):
-            self.file.write_text(content, encoding=encoding)
+    def test_file_may_have_a_byte_order_mark_or_be_the_response_that_created_the_token(self):
+        for content in ("\ufeffsecret-1\r\n", '{"token":"secret-1"}'):
+            self.file.write_text(content, encoding="utf-8")
             self.assertTrue(
                 self.uses(self.connect(self.proxy.url, token_file=self.file), "secret-1")
             )
+
+    def test_file_in_utf16_is_refused_by_name(self):
+        file = self.file.with_name("wide")
+        for encoding in ("utf-16", "utf-16-le"):
+            file.write_text("secret-1\r\n", encoding=encoding)
+            with self.assertRaisesRegex(ValueError, "wide is not text in UTF-8. Save it"):
+                self.connect(self.proxy.url, token_file=file)
 
     def test_write_and_renewal_use_the_new_token_after_a_401(self):
         with self.client.lock(self.name, ttl=TTL) as grant:

@@ -46,7 +46,7 @@ func TestInvalidEndpointIsRefusedWithoutItsPassword(t *testing.T) {
 
 func TestTokenFileIsReadInEachFormatAndSurvivesAnEmptyOne(t *testing.T) {
 	c := Config{TokenFile: filepath.Join(t.TempDir(), "token"), Now: FromEnvironment().Now}
-	for _, content := range []string{"\ufeffab\r\n", "\xff\xfea\x00b\x00", `{"token":"ab"}`} {
+	for _, content := range []string{"\ufeffab\r\n", `{"token":"ab"}`} {
 		os.WriteFile(c.TokenFile, []byte(content), 0o600)
 		credentials, err := c.Credentials()
 		if err != nil {
@@ -55,6 +55,16 @@ func TestTokenFileIsReadInEachFormatAndSurvivesAnEmptyOne(t *testing.T) {
 		os.WriteFile(c.TokenFile, nil, 0o600)
 		if _, err := credentials.Refresh(c.Now(), 0); err == nil || credentials.Token() != "ab" {
 			t.Errorf("%q gave %q and %v", content, credentials.Token(), err)
+		}
+	}
+}
+
+func TestTokenFileInUTF16IsRefusedByName(t *testing.T) {
+	c := Config{TokenFile: filepath.Join(t.TempDir(), "token"), Now: FromEnvironment().Now}
+	for _, content := range []string{"\xff\xfea\x00b\x00", "a\x00b\x00"} {
+		os.WriteFile(c.TokenFile, []byte(content), 0o600)
+		if _, err := c.Credentials(); err == nil || !strings.Contains(err.Error(), c.TokenFile+" is not text in UTF-8") {
+			t.Errorf("%q gave %v", content, err)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -105,7 +106,7 @@ func (s *Credentials) read() error {
 	return errors.Join(errs...)
 }
 
-// readToken takes the same files as the command line: also UTF-16, and the API's response.
+// readToken takes the token, or the response of the API that created it.
 func (s *Credentials) readToken() error {
 	if s.tokenFile == "" {
 		return nil
@@ -114,11 +115,11 @@ func (s *Credentials) readToken() error {
 	if err != nil {
 		return errors.Unwrap(err) // The path may be a token in the wrong variable.
 	}
-	token := string(content)
-	if strings.HasPrefix(token, "\xff\xfe") || strings.HasPrefix(token, "\xfe\xff") {
-		token = strings.ReplaceAll(token[2:], "\x00", "")
+	token := trim(string(content))
+	if strings.ContainsAny(token, "\x00\ufffd") {
+		return fmt.Errorf("%s is not text in UTF-8, so save it as UTF-8", s.tokenFile)
 	}
-	if token = trim(token); strings.HasPrefix(token, "{") {
+	if strings.HasPrefix(token, "{") {
 		var issued struct{ Token string }
 		_ = json.Unmarshal([]byte(token), &issued) // Its error could quote the secret.
 		token = issued.Token
@@ -140,8 +141,8 @@ func (s *Credentials) readFolder() error {
 		if err != nil && (i == 0 || !errors.Is(err, fs.ErrNotExist)) {
 			return err
 		}
-		if trim(string(content)) != "" {
-			files[i] = string(content)
+		if files[i], err = asPEM(name, content); err != nil {
+			return err
 		}
 	}
 	authority, certificate, key := files[0], files[1], files[2]
@@ -149,12 +150,12 @@ func (s *Credentials) readFolder() error {
 		return nil // Parsing costs more than a renewal.
 	}
 	next := &tls.Config{RootCAs: x509.NewCertPool()}
-	if !next.RootCAs.AppendCertsFromPEM(standardPEM(authority, "CERTIFICATE")) {
-		return errors.New("ca.crt has no certificate")
+	if !next.RootCAs.AppendCertsFromPEM([]byte(authority)) {
+		return errors.New("ca.crt has no certificate in DER, or in PEM with line ends and without indentation")
 	}
 	// While a renewal replaces the files, both can be missing for a moment.
 	if certificate+key != "" || s.tls.Load().Certificates != nil {
-		pair, err := tls.X509KeyPair(standardPEM(certificate, "CERTIFICATE"), standardPEM(key, "PRIVATE KEY"))
+		pair, err := tls.X509KeyPair([]byte(certificate), []byte(key))
 		if err != nil {
 			return err
 		}
@@ -167,6 +168,20 @@ func (s *Credentials) readFolder() error {
 		s.tls.Store(next)
 	}
 	return nil
+}
+
+// asPEM returns the text of a file that is in PEM or DER.
+func asPEM(name string, content []byte) (string, error) {
+	const sequence = "\x30" // the first byte of a certificate or key in DER
+	text := string(content)
+	switch {
+	case strings.HasPrefix(text, sequence) && !strings.Contains(text, "-----BEGIN"):
+		label := map[string]string{".crt": "CERTIFICATE", ".key": "PRIVATE KEY"}[filepath.Ext(name)]
+		return string(pem.EncodeToMemory(&pem.Block{Type: label, Bytes: content})), nil
+	case strings.Contains(text, "\x00"):
+		return "", fmt.Errorf("%s is neither DER nor text in UTF-8, so save it as PEM in UTF-8", name)
+	}
+	return trim(text), nil
 }
 
 // absolute keeps a path valid when the program changes its directory.

@@ -1,6 +1,5 @@
 """Reads tokens and certificates. A ValueError names the setting, and never repeats a secret."""
 
-import codecs
 import json
 import re
 import ssl
@@ -36,13 +35,15 @@ class TokenFile:
         except OSError as error:
             message = f"cannot read the file ({error.strerror}). Give the path of the token file."
             raise ValueError(f"{self._setting}: {message}") from None
-        return parse_token(f"{self._setting}: the content", _token_in(content))
+        text = trim(content.decode(errors="replace"))
+        if "\0" in text or "\ufffd" in text:
+            message = f"{self.path} is not text in UTF-8. Save it as UTF-8."
+            raise ValueError(f"{self._setting}: {message}")
+        return parse_token(f"{self._setting}: the content", _token_in(text))
 
 
-def _token_in(content: bytes) -> str:
-    """Takes the same files as the command line: also UTF-16, and the API's response."""
-    is_utf16 = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    text = trim(content.decode("utf-16" if is_utf16 else "utf-8", errors="replace"))
+def _token_in(text: str) -> str:
+    """The text is the token, or the response of the API that created it."""
     if not text.startswith("{"):
         return text
     try:

@@ -1,9 +1,7 @@
 package io.lockstep.ops.config;
 
-import io.lockstep.settings.Setting;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,8 +40,8 @@ public final class JoinToken {
    * token, or an {@code Authorization} header.
    */
   public static String read(Path file) throws StartupException {
-    String text = Setting.strip(text(file));
-    if (text.startsWith("{")) {
+    String text = text(file).replaceAll("[\\p{Z}\\uFEFF\\u200B]", " ").strip();
+    if (text.startsWith("{") && !text.contains("\0")) {
       Matcher field = IN_JSON.matcher(text);
       if (!field.find()) {
         throw refused(
@@ -73,13 +71,7 @@ public final class JoinToken {
     if (bytes.length > BYTES_MAX) {
       throw refused(file, "has more than " + BYTES_MAX + " bytes, too many for a token");
     }
-    return new String(bytes, charsetOf(bytes));
-  }
-
-  /** Windows PowerShell writes UTF-16 with a byte order mark. */
-  private static Charset charsetOf(byte[] bytes) {
-    int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | bytes[1] & 0xff;
-    return mark == 0xfeff || mark == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    return new String(bytes, StandardCharsets.UTF_8);
   }
 
   private static String fault(String text) {

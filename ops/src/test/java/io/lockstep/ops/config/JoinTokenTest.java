@@ -47,8 +47,6 @@ class JoinTokenTest {
       assertEquals(TOKEN, JoinToken.read(file(form.formatted(TOKEN), UTF_8)), form);
       assertEquals(JWT, JoinToken.read(file(form.formatted(JWT), UTF_8)), form);
     }
-    assertEquals(TOKEN, JoinToken.read(file("\uFEFF" + TOKEN + "\r\n", UTF_16LE)));
-    assertEquals(TOKEN, JoinToken.read(file("\uFEFF" + TOKEN + "\r\n", UTF_16BE)));
   }
 
   @Test
@@ -72,7 +70,10 @@ class JoinTokenTest {
     for (Map.Entry<String, String> each : causes.entrySet()) {
       assertRefused(file(each.getKey(), UTF_8), each.getValue());
     }
-    assertRefused(file(TOKEN, UTF_16LE), "save the token as plain text in UTF-8");
+    for (String text : List.of(TOKEN, "\uFEFF" + TOKEN, "{\"token\":\"" + TOKEN + "\"}")) {
+      assertRefused(file(text, UTF_16LE), "save the token as plain text in UTF-8");
+      assertRefused(file(text, UTF_16BE), "save the token as plain text in UTF-8");
+    }
   }
 
   @Test

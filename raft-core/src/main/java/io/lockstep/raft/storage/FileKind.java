@@ -20,6 +20,9 @@ public enum FileKind {
   JAVA_KEY_STORE(
       "\\xfe\\xed\\xfe\\xed|\\xce\\xce\\xce\\xce",
       "a Java key store: export its content in PEM format"),
+  PKCS12(
+      "\\x30(\\x80|\\x82..)\\x02\\x01\\x03",
+      "a PKCS #12 file: convert it with openssl pkcs12 -nodes -in FILE -out NEW_FILE"),
   WEB_PAGE(
       "(\\xef\\xbb\\xbf)?\\s*(?i)<(!doctype|html|head|body|\\?xml)",
       "a web page, probably the error page of a failed download: download the file again"),

@@ -32,12 +32,18 @@ import java.util.stream.Collectors;
 
 /**
  * A file with certificates or a key, in PEM or DER format. A PEM file may have any line endings, a
- * byte-order mark, UTF-16, and other text around its blocks.
+ * byte-order mark, and other text around its blocks.
  */
 final class PemFile {
   private static final String CERTIFICATE = "CERTIFICATE";
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
   private static final int LINE_CHARS = 64;
+
+  /** The type of the one block of a DER file, unless that is a private key. */
+  private static final String DER = "DER";
+
+  /** In DER, each form of a private key is a sequence that begins with the version 0 or 1. */
+  private static final Pattern DER_KEY = Pattern.compile("(?s)\\x30.{1,3}\\x02\\x01[\\x00\\x01]");
 
   /** Far more than a bundle of all public CAs needs. */
   private static final int MEBIBYTES_MAX = 16;
@@ -57,12 +63,9 @@ final class PemFile {
   private PemFile(Path path, byte[] bytes) throws TlsFilesException {
     this.path = path;
     this.bytes = bytes;
-    // Without its zero bytes, UTF-16 is ASCII. JSON and environment files write a line end as \n.
-    String text =
-        new String(bytes, StandardCharsets.ISO_8859_1)
-            .replace("\0", "")
-            .replace("\\r", "")
-            .replace("\\n", "\n");
+    String content = new String(bytes, StandardCharsets.ISO_8859_1);
+    // JSON and environment files write a line end as \n.
+    String text = content.replace("\\r", "").replace("\\n", "\n");
     Matcher begin = BEGIN.matcher(text);
     while (begin.find()) {
       String end = "-----END " + begin.group(1) + "-----";
@@ -72,8 +75,12 @@ final class PemFile {
       }
       blocks.add(new Block(begin.group(1), text.substring(begin.end(), next)));
     }
-    if (blocks.isEmpty() && !Der.label(bytes).isEmpty()) {
-      blocks.add(new Block(Der.label(bytes), Base64.getEncoder().encodeToString(bytes)));
+    boolean isDer = blocks.isEmpty() && content.indexOf(PrivateKeyFile.SEQUENCE) == 0;
+    if (isDer && FileKind.of(bytes) == null) {
+      String type = DER_KEY.matcher(content).lookingAt() ? PrivateKeyFile.PKCS8 : DER;
+      blocks.add(new Block(type, Base64.getEncoder().encodeToString(bytes)));
+    } else if (content.contains("\0") && FileKind.of(bytes) == null) {
+      throw refusal("is neither DER nor text in UTF-8: save it as PEM in UTF-8");
     }
   }
 
@@ -119,23 +126,22 @@ final class PemFile {
 
   /** Returns the DER value in a block of this file. */
   byte[] decode(Block block) throws TlsFilesException {
-    String damaged = "is damaged: a part of its " + block.type() + " is missing. Copy it again";
     try {
-      byte[] der = Base64.getMimeDecoder().decode(block.text());
-      if (!Der.isSequence(der)) {
-        throw refusal(damaged);
-      }
-      return der;
+      return Base64.getMimeDecoder().decode(block.text());
     } catch (IllegalArgumentException notBase64) {
-      throw new TlsFilesException(path + " " + damaged, notBase64);
+      throw damaged(block);
     }
+  }
+
+  private TlsFilesException damaged(Block block) {
+    return refusal("is damaged: its " + block.type() + " cannot be read. Copy it again");
   }
 
   /** All distinct certificates of the file, at least one. */
   List<X509Certificate> certificates() throws TlsFilesException {
     Set<X509Certificate> certificates = new LinkedHashSet<>();
     for (Block block : blocks) {
-      if (block.type().endsWith(CERTIFICATE) || block.type().equals("PKCS7")) {
+      if (block.type().matches(".*CERTIFICATE|PKCS7|DER")) {
         certificates.addAll(certificates(block));
       }
     }
@@ -146,23 +152,20 @@ final class PemFile {
   }
 
   private List<X509Certificate> certificates(Block block) throws TlsFilesException {
-    byte[] der = decode(block);
     try {
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      InputStream in = new ByteArrayInputStream(der);
-      // Other data may follow a certificate, as in a TRUSTED CERTIFICATE of openssl.
-      Collection<? extends Certificate> found =
-          Der.label(der).equals("PKCS7")
-              ? factory.generateCertificates(in)
-              : List.of(factory.generateCertificate(in));
-      return found.stream().map(X509Certificate.class::cast).toList();
+      return parse(decode(block)).stream().map(X509Certificate.class::cast).toList();
     } catch (CertificateException malformed) {
-      throw new TlsFilesException(
-          path
-              + " holds no readable certificate ("
-              + malformed.getMessage()
-              + "): copy or create it again",
-          malformed);
+      throw block.type().equals(DER) ? lacks("certificate", CERTIFICATE) : damaged(block);
+    }
+  }
+
+  private static Collection<? extends Certificate> parse(byte[] der) throws CertificateException {
+    CertificateFactory factory = CertificateFactory.getInstance("X.509");
+    try {
+      // This ignores what follows the certificate, as in a TRUSTED CERTIFICATE of openssl.
+      return List.of(factory.generateCertificate(new ByteArrayInputStream(der)));
+    } catch (CertificateException perhapsPkcs7) {
+      return factory.generateCertificates(new ByteArrayInputStream(der));
     }
   }
 
@@ -189,11 +192,10 @@ final class PemFile {
     return refusal(
         start
             + switch (found) {
-              case "PKCS12" ->
-                  ". It is a PKCS #12 file: convert it with openssl pkcs12 -in "
-                      + path
-                      + (type.equals(CERTIFICATE) ? " -nokeys" : " -nocerts -nodes")
-                      + " -out FILE";
+              case DER ->
+                  " in DER: it is damaged, encrypted or something else. Give the "
+                      + content
+                      + " itself, without a password";
               case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST" ->
                   " but a CERTIFICATE REQUEST, from which a CA has yet to create the certificate";
               default -> " but " + (found.matches("[EOR].*") ? "an " : "a ") + found + ": " + form;

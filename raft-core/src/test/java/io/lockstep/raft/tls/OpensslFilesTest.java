@@ -75,7 +75,8 @@ class OpensslFilesTest {
         "openssl x509 -in ca.crt -addtrust serverAuth | to ca.crt",
         "openssl crl2pkcs7 -nocrl -certfile ca.crt -certfile tls.crt | to tls.crt",
         "openssl crl2pkcs7 -nocrl -certfile ca.crt -outform DER | to ca.crt",
-        "iconv -t UTF-16LE tls.key | to tls.key",
+        "rsa 4096; pkey -traditional",
+        "rsa 2048; openssl pkcs8 -topk8 -nocrypt -in tls.key -outform DER | to tls.key",
         "tr '\\n' ' ' < tls.crt | to tls.crt",
         "awk '{printf \"%s\\\\n\", $0}' tls.key | to tls.key",
         "mkdir ..data; mv tls.* ca.crt ..data; ln -s ..data/* ."
@@ -94,15 +95,15 @@ class OpensslFilesTest {
           pkey -aes256 -passout pass:xxxx                 => tls.key is encrypted with a password
           pkey -traditional -aes256 -passout pass:xxxx    => tls.key is encrypted with a password
           pkey -traditional -des3 -passout pass:xxxx      => tls.key is encrypted with a password
-          openssl pkcs8 -topk8 -in tls.key -outform DER -passout pass:x | to tls.key => encrypted
+          openssl pkcs8 -topk8 -in tls.key -outform DER -passout pass:x | to tls.key => a password
           p12 | to tls.key                                => It is a PKCS #12 file: convert it
           p12 | to tls.crt                                => It is a PKCS #12 file: convert it
           pkey -pubout                                    => no private key but a PUBLIC KEY
-          pkey -pubout -outform DER                       => no private key but a PUBLIC KEY
+          pkey -pubout -outform DER                       => tls.key holds no private key in DER
           sed -i 's/PRIVATE/OPENSSH PRIVATE/' tls.key     => but an OPENSSH PRIVATE KEY
           openssl req -new -key tls.key -subj /CN=a > tls.crt              => CERTIFICATE REQUEST
-          openssl req -new -key tls.key -subj /CN=a -outform DER > tls.crt => CERTIFICATE REQUEST
-          openssl x509 -in tls.crt -outform DER > tls.key => no private key but a CERTIFICATE
+          openssl req -new -key tls.key -subj /CN=a -outform DER > tls.crt => no certificate in DER
+          openssl x509 -in tls.crt -outform DER > tls.key => tls.key holds no private key in DER
           swap tls.crt tls.key                            => no certificate but a PRIVATE KEY
           swap tls.crt ca.crt                             => swap tls.crt and ca.crt
           cp ca.crt tls.crt                               => holds only CA certificates
@@ -113,7 +114,11 @@ class OpensslFilesTest {
           echo '<!DOCTYPE html>404' > ca.crt              => It is a web page
           : > tls.key                                     => no private key. It is empty
           head -c 300 ca.crt >> tls.crt                   => tls.crt is cut short
-          sed -i 3d ca.crt                                => ca.crt is damaged: a part of its
+          sed -i 3d ca.crt                                => ca.crt is damaged: its CERTIFICATE
+          sed -i 3d tls.key                               => Copy both files again
+          iconv -t UTF-16LE tls.key | to tls.key          => save it as PEM in UTF-8
+          iconv -t UTF-16BE ca.crt | to ca.crt            => save it as PEM in UTF-8
+          iconv -t UTF-16 tls.crt >> ca.crt               => ca.crt is neither DER nor text in
           truncate -s 17M tls.crt                         => has more than 16 MiB
           rm tls.crt; mkdir tls.crt                       => tls.crt is a folder, not a file
           ln -sf ../archive/key1.pem tls.key              => tls.key is a link to a missing file

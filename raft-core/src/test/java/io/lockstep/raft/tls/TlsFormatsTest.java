@@ -65,7 +65,7 @@ class TlsFormatsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"tls.crt", "tls.key", "ca.crt"})
-  void theEncodingOfTheTextDoesNotMatter(String name) throws Exception {
+  void pemInUtf8AndDerAreReadAndUtf16IsRefused(String name) throws Exception {
     String pem = read(name);
     for (String text :
         List.of(
@@ -78,7 +78,7 @@ class TlsFormatsTest {
       assertEquals("n1", TlsIdentity.load(files).name().name());
     }
     Files.write(files.resolve(name), ("\uFEFF" + pem).getBytes(StandardCharsets.UTF_16LE));
-    assertEquals("n1", TlsIdentity.load(files).name().name());
+    refused(name + " is neither DER nor text in UTF-8: save it as PEM in UTF-8");
     String base64 = pem.replaceAll("-----[A-Z ]+-----|\n", "");
     Files.write(files.resolve(name), Base64.getDecoder().decode(base64));
     assertEquals("n1", TlsIdentity.load(files).name().name(), "DER");
@@ -99,7 +99,7 @@ class TlsFormatsTest {
     write("tls.crt", certificate.replaceFirst("\n[^-]{64}\n", "\n"));
     refused("tls.crt is damaged");
     write("tls.crt", key.replace("PRIVATE KEY", "CERTIFICATE"));
-    refused("tls.crt holds no readable certificate");
+    refused("tls.crt is damaged: its CERTIFICATE cannot be read");
     write("tls.crt", certificate);
     write("tls.key", certificate);
     refused("tls.key holds no private key");

@@ -115,11 +115,15 @@ public record PemFile(Path path, String content) {
   }
 
   private List<byte[]> blocks(String label, String lack) {
-    // Without its zero bytes, UTF-16 is ASCII. JSON and environment files escape the line ends.
-    String text = content.replace("\0", "").replace("\\r", "").replace("\\n", "\n");
-    if (text.indexOf(SEQUENCE) == 0 && !text.contains("-----BEGIN")) {
+    if (content.indexOf(SEQUENCE) == 0 && !content.contains("-----BEGIN")) {
       return List.of(content.getBytes(StandardCharsets.ISO_8859_1));
     }
+    if (content.contains("\0")) {
+      throw new IllegalArgumentException(
+          path + " is neither DER nor text in UTF-8. Save it as PEM in UTF-8.");
+    }
+    // JSON and environment files escape the line ends.
+    String text = content.replace("\\r", "").replace("\\n", "\n");
     Matcher block = Pattern.compile("-----BEGIN " + label + "-----([^-]*)-----END").matcher(text);
     List<byte[]> blocks = new ArrayList<>();
     while (block.find()) {

@@ -33,7 +33,6 @@ final class TokenFile {
     return text;
   }
 
-  /** Reads UTF-8, or UTF-16 with a byte-order mark. */
   private static String text(Path file) {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
@@ -48,8 +47,11 @@ final class TokenFile {
     if (bytes.length > BYTES_MAX) {
       throw invalid(file, "has more than 64 KiB. Check that it is the right file.");
     }
-    boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
-    return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    if (text.contains("\0") || text.contains("\uFFFD")) {
+      throw invalid(file, "is not text in UTF-8. Save it as UTF-8.");
+    }
+    return text;
   }
 
   private static IllegalArgumentException invalid(Path file, String fault) {

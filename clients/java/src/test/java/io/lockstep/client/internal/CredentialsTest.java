@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,6 +16,7 @@ import io.lockstep.client.WatchEvent;
 import io.lockstep.client.internal.ScriptedNode.Reply;
 import io.lockstep.client.internal.ScriptedNode.Seen;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -224,13 +226,23 @@ class CredentialsTest {
   }
 
   @Test
-  void fileMayBeUtf16OrTheResponseThatCreatedTheToken() throws Exception {
+  void fileMayBeTheResponseThatCreatedTheToken() throws Exception {
     Path file = write("\uFEFF{\"token\": \"abc\"}\r\n");
     Map<String, String> environment = Map.of("LOCKSTEP_AUTH_TOKEN_FILE", file.toString());
     assertEquals("abc", Settings.builder().build(environment).token());
+  }
 
-    Files.writeString(file, "def\r\n", UTF_16);
-    assertEquals("def", Settings.builder().build(environment).token());
+  @Test
+  void fileInUtf16IsRefusedByName() throws Exception {
+    Path file = write("");
+    Map<String, String> environment = Map.of("LOCKSTEP_AUTH_TOKEN_FILE", file.toString());
+    for (Charset charset : List.of(UTF_16, UTF_16LE)) {
+      Files.writeString(file, "def\r\n", charset);
+      assertEquals(
+          "The token file " + file + " is not text in UTF-8. Save it as UTF-8.",
+          assertThrows(IllegalArgumentException.class, () -> Settings.builder().build(environment))
+              .getMessage());
+    }
   }
 
   @Test

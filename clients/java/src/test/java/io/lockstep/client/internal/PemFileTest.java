@@ -29,7 +29,6 @@ class PemFileTest {
         List.of(
             "openssl pkey -in own -traditional",
             "openssl pkey -in own -outform DER",
-            "iconv -t UTF-16 own",
             "cat tls.crt other own")) {
       // A changed folder is valid only if its key belongs to the certificate.
       assertNotSame(first, readWithKey(form, first), form);
@@ -42,6 +41,11 @@ class PemFileTest {
       String message =
           assertThrows(IllegalArgumentException.class, () -> readWithKey(form, first)).getMessage();
       assertTrue(message.contains("tls.key"), message);
+    }
+    for (String form : List.of("iconv -t UTF-16 own", "(cat own; iconv -t UTF-16LE other)")) {
+      String message =
+          assertThrows(IllegalArgumentException.class, () -> readWithKey(form, first)).getMessage();
+      assertTrue(message.contains("tls.key is neither DER nor text in UTF-8"), message);
     }
   }
 

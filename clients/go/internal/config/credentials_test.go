@@ -14,16 +14,9 @@ import (
 func TestCertificatesInOtherSpellingsGiveTheSameSettings(t *testing.T) {
 	certificate, key := newCertificate(t)
 	spellings := map[string]func(string) string{
-		"standard":    func(text string) string { return text },
-		"BOM, CRLF":   func(text string) string { return "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n") },
-		"indented":    func(text string) string { return "ca: |\n  " + strings.ReplaceAll(text, "\n", "\n  ") },
-		"one line":    func(text string) string { return strings.ReplaceAll(text, "\n", " ") },
-		"no line end": func(text string) string { return strings.ReplaceAll(text, "\n", "") },
-		"escaped":     func(text string) string { return `"` + strings.ReplaceAll(text, "\n", `\r\n`) + `"` },
-		"trusted":     func(text string) string { return strings.ReplaceAll(text, "CERTIFICATE", "TRUSTED CERTIFICATE") },
-		"header":      func(text string) string { return strings.Replace(text, "-----\n", "-----\nComment: of web-1\n\n", 1) },
-		"UTF-16LE":    func(text string) string { return "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00" },
-		"UTF-16BE":    func(text string) string { return "\xfe\xff\x00" + strings.Join(strings.Split(text, ""), "\x00") },
+		"standard":  func(text string) string { return text },
+		"BOM, CRLF": func(text string) string { return "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n") },
+		"with text": func(text string) string { return "0 s:CN=a\n" + text + "end" },
 		"DER": func(text string) string {
 			block, _ := pem.Decode([]byte(text))
 			return string(block.Bytes)
@@ -35,6 +28,20 @@ func TestCertificatesInOtherSpellingsGiveTheSameSettings(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		} else if settings := credentials.TLS("", ""); !settings.RootCAs.Equal(poolOf(certificate)) || len(settings.Certificates) != 1 {
 			t.Errorf("%s gives other certificates", name)
+		}
+	}
+}
+
+func TestCertificateInUTF16IsRefusedByName(t *testing.T) {
+	certificate, _ := newCertificate(t)
+	wide := strings.Join(strings.Split(certificate, ""), "\x00") + "\x00"
+	for _, content := range []string{wide, "\xff\xfe" + wide, certificate + wide} {
+		for _, name := range []string{"ca.crt", "tls.crt", "tls.key"} {
+			files := map[string]string{"ca.crt": certificate}
+			files[name] = content
+			if _, err := readFiles(t, files); err == nil || !strings.Contains(err.Error(), name+" is neither DER nor text in UTF-8") {
+				t.Errorf("%s gave %v", name, err)
+			}
 		}
 	}
 }
@@ -51,7 +58,7 @@ func TestEachAuthorityOfAFileIsTrustedUnlessItIsAComment(t *testing.T) {
 
 func TestFileWithoutACertificateIsRefused(t *testing.T) {
 	certificate, key := newCertificate(t)
-	for _, content := range []string{"", "0", "text", key, certificate[:100]} {
+	for _, content := range []string{"", "0", "text", key, certificate[:100], strings.ReplaceAll(certificate, "\n", " ")} {
 		if _, err := readFiles(t, map[string]string{"ca.crt": content}); err == nil || !strings.Contains(err.Error(), "ca.crt has no certificate") {
 			t.Errorf("%q gave %v", content, err)
 		}
