@@ -151,18 +151,17 @@ plain_value() { # plain_value TEXT
 # Accepts the spellings that the class SettingsReader does. The node refuses a line that this function has missed.
 # shellcheck disable=SC2034 # server.bash uses heap_setting.
 read_heap_line() { # read_heap_line FILE
-  local LC_ALL=C text='' mark
+  local LC_ALL=C text=''
   local line=$'\n[ \t\f]*(--|lockstep[-_])?heap([ \t\f]*[=:]|[ \t\f])(([^\n]*\\\\\n)*[^\n]*)'
-  # `read` drops the zero bytes of UTF-16.
   IFS= read -r -N 1048576 text < "$1" || true
+  text=${text#$'\xef\xbb\xbf'}
   text=$'\n'${text,,}
   [[ $text == *heap* ]] || return 0
-  for mark in $'\xef\xbb\xbf' $'\xff' $'\xfe' $'\xc2\xa0' $'\xe2\x80\x8b'; do text=${text//"$mark"/ }; done
-  for mark in $'\xe2\x80\x98' $'\xe2\x80\x99' $'\xe2\x80\x9c' $'\xe2\x80\x9d'; do text=${text//"$mark"/\"}; done
   text=${text//$'\r\n'/$'\n'}
   [[ ${text//$'\r'/$'\n'} =~ $line ]] || return 0
-  heap_setting="heap in $1"
   plain_value "${BASH_REMATCH[3]//$'\\\n'/}"
+  # The node refuses curly quotes and invisible blanks, and makes them visible.
+  if [[ $heap_text == *[![:ascii:]]* ]]; then heap_text=''; else heap_setting="heap in $1"; fi
 }
 
 # Sets `data_heap` to the largest heap that the state in these backups and folders can need, or to 0 if a pipe hides

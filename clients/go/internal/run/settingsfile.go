@@ -3,9 +3,7 @@
 package run
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -16,16 +14,21 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
 )
 
 const settingsBytesMax = 1 << 20
 
+// These patterns match characters that look like a plain quote or blank, or like nothing.
+const (
+	invisible = `(?:[^\PZ ]|\p{Cf})`
+	odd       = `(?:[\x{2018}\x{2019}\x{201c}\x{201d}]|` + invisible + `)`
+)
+
 var settingNames = []string{"endpoints", "certs", "auth-token-file", "timeout"}
 
-// A settingsFile has the syntax of Java's properties. No error quotes a value, which may be a secret.
+// A settingsFile has the syntax of Java's properties. No error quotes what may be a secret.
 type settingsFile struct {
 	path   string
 	values map[string]string
@@ -54,25 +57,13 @@ func findSettings(named string) (*settingsFile, error) {
 		return nil, usage("cannot read the settings in %s: %v", f.path, errors.Unwrap(err))
 	case len(content) > settingsBytesMax:
 		return nil, usage("%s has more than 1 MiB: check that it is the right file", f.path)
+	case slices.Contains(content, 0):
+		return nil, usage("%s is not text in UTF-8: save it as UTF-8", f.path)
 	}
-	return f, f.read(decode(content))
-}
-
-// decode reads UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes.
-func decode(content []byte) string {
-	if len(content) == 0 || content[0]&0xfe != 0xfe {
-		return strings.TrimPrefix(string(content), "\ufeff")
-	}
-	units := make([]uint16, len(content)/2)
-	order := map[byte]binary.ByteOrder{0xfe: binary.BigEndian, 0xff: binary.LittleEndian}[content[0]]
-	_ = binary.Read(bytes.NewReader(content), order, units) // The length fits.
-	return strings.TrimPrefix(string(utf16.Decode(units)), "\ufeff")
+	return f, f.read(strings.TrimPrefix(string(content), "\ufeff"))
 }
 
 func (f *settingsFile) read(text string) error {
-	if strings.Contains(text, "\x00") {
-		return f.wrong(1, "the file is encoded as UTF-16, or is not text: save it as UTF-8")
-	}
 	property := regexp.MustCompile(`^((?:\\.|[^\\=: \t\f])*)[ \t\f]*[=:]?(.*)`)
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")
 	for i := 0; i < len(lines); i++ {
@@ -87,31 +78,27 @@ func (f *settingsFile) read(text string) error {
 			}
 		}
 		parts := property.FindStringSubmatch(line)
-		value, isValid := unescape(parts[2])
-		name, value := plainName(parts[1]), unquote(value)
-		// A path counts as it is written if only that file exists.
-		_, literal, _ := strings.Cut(lines[first], "=")
-		literal = strings.TrimSpace(literal)
-		if f.namesFile(name, literal) && !(isValid && f.namesFile(name, value)) {
-			value, isValid, i = literal, true, first
-		}
-		if !isValid {
-			return f.wrong(first+1, `\u begins a Unicode escape: write \\ for a backslash`)
-		}
-		if err := f.add(first+1, parts[1], value); err != nil {
+		if err := f.add(first+1, lines[first], parts[1], parts[2]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (f *settingsFile) add(line int, written, value string) error {
-	name := plainName(written)
+func (f *settingsFile) add(line int, text, writtenName, writtenValue string) error {
+	name := plainName(writtenName)
+	unescaped, isValid := unescape(writtenValue)
+	value, isPlain := unquote(unescaped)
+	_, literal, _ := strings.Cut(text, "=")
 	switch before, isRepeated := f.values[name]; {
-	case !slices.Contains(settingNames, name) && nearest(name, settingNames) != "":
-		return f.wrong(line, fmt.Sprintf("'%s' is not an option; did you mean '%s'?", written, nearest(name, settingNames)))
+	case !isValid:
+		return f.wrong(line, `\u begins a Unicode escape: write \\ for a backslash`)
 	case !slices.Contains(settingNames, name):
-		return f.wrong(line, "the name is not an option; there are "+strings.Join(settingNames, ", "))
+		return f.wrong(line, unknownName(writtenName))
+	case !isPlain:
+		return f.wrong(line, "'"+shown(text)+"' has a curly quote or an invisible blank around its value: write straight quotes, and remove such blanks")
+	case f.namesFile(name, strings.TrimSpace(literal)) && !f.namesFile(name, value):
+		return f.wrong(line, "'"+shown(text)+`' loses a part of its path: write \\ for a backslash, and put it in quotes`)
 	case strings.ContainsRune(value, utf8.RuneError):
 		return f.wrong(line, "the file is not encoded as UTF-8 (it may be Latin-1): save it as UTF-8")
 	case !isRepeated:
@@ -147,12 +134,25 @@ func exists(path string) bool {
 	return err == nil
 }
 
-func strip(text string) string {
-	return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' })
+// unknownName quotes the name only if it is like that of an option: otherwise it may be a secret.
+func unknownName(name string) string {
+	if known := nearest(plainName(regexp.MustCompile(odd).ReplaceAllString(name, "")), settingNames); known != "" {
+		return fmt.Sprintf("'%s' is not an option; did you mean '%s'?", shown(name), known)
+	}
+	return "the name is not an option; there are " + strings.Join(settingNames, ", ")
+}
+
+// shown numbers the curly quotes and invisible characters. Stars replace all other text if the line may have a secret.
+func shown(line string) string {
+	odds := regexp.MustCompile(odd)
+	if regexp.MustCompile(`lockstep_[[:xdigit:]]{16}|eyJ|PRIVATE KEY|[@?]`).MatchString(odds.ReplaceAllString(line, "")) {
+		line = regexp.MustCompile(`(?:[^\x{2018}\x{2019}\x{201c}\x{201d}\pZ\p{Cf}]| )+`).ReplaceAllString(line, "***")
+	}
+	return odds.ReplaceAllStringFunc(line, func(char string) string { return fmt.Sprintf("<%U>", []rune(char)[0]) })
 }
 
 func plainName(written string) string {
-	name := strings.ReplaceAll(strings.ToLower(strip(written)), "_", "-")
+	name := strings.ReplaceAll(strings.ToLower(written), "_", "-")
 	return strings.TrimPrefix(strings.TrimPrefix(name, "--"), "lockstep-")
 }
 
@@ -171,11 +171,11 @@ func unescape(text string) (result string, isValid bool) {
 }
 
 // unquote removes quotes, the blanks around a value, and the comment after it.
-func unquote(value string) string {
-	const blank = `[\s\p{Z}\x{feff}\x{200b}]`
-	quoted := regexp.MustCompile(`(?s)^(?:"([^"]*)"|'([^']*)'|“([^”]*)”|‘([^’]*)’)` + blank + `*(?:#.*)?$`)
-	if parts := quoted.FindStringSubmatch(strip(value)); parts != nil {
-		return cmp.Or(parts[1:]...)
+// The value is not plain if curly quotes or invisible blanks surround it.
+func unquote(written string) (value string, isPlain bool) {
+	if parts := regexp.MustCompile(`(?s)^\s*(?:"([^"]*)"|'([^']*)')\s*(?:#.*)?$`).FindStringSubmatch(written); parts != nil {
+		return cmp.Or(parts[1:]...), true
 	}
-	return strip(regexp.MustCompile(`(?s)(^|`+blank+`)#.*`).ReplaceAllString(strip(value), ""))
+	value = strings.TrimSpace(regexp.MustCompile(`(?s)(^|\s)#.*`).ReplaceAllString(written, ""))
+	return value, !regexp.MustCompile(`^\s*` + odd + `|` + invisible + `\s*(#|$)`).MatchString(written)
 }

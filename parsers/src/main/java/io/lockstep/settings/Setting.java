@@ -8,37 +8,57 @@ import java.util.regex.Pattern;
  *
  * @param written the text before quotes and comments are removed
  * @param origin the variable, or the file and line, for messages
- * @param isLiteral whether quotes and comments are part of the value
+ * @param line the line that sets the option, with its name and its escapes
  */
-public record Setting(String written, String origin, boolean isLiteral) {
-  private static final String BLANK = "[\\s\\p{Z}\\uFEFF\\u200B]";
-  private static final Pattern AROUND = Pattern.compile("^" + BLANK + "+|" + BLANK + "+$");
-  private static final Pattern COMMENT = Pattern.compile("(^|" + BLANK + ")#.*", Pattern.DOTALL);
-  private static final Pattern QUOTED =
-      Pattern.compile(
-          "(\"([^\"]*)\"|'([^']*)'|“([^”]*)”|‘([^’]*)’)" + BLANK + "*(#.*)?", Pattern.DOTALL);
+public record Setting(String written, String origin, String line) {
+  private static final String CURLY = "\\u2018\\u2019\\u201C\\u201D";
+  private static final String INVISIBLE = "[\\p{Z}\\p{Cf}&&[^ ]]";
 
-  /** A value that may have quotes and a comment. */
-  public Setting(String written, String origin) {
-    this(written, origin, false);
+  /** A character that looks like a plain quote or blank, or like nothing. */
+  static final Pattern ODD = Pattern.compile("[" + CURLY + INVISIBLE + "]");
+
+  private static final Pattern ODD_END =
+      Pattern.compile("^\\s*" + ODD + "|" + INVISIBLE + "\\s*(#|$)");
+  private static final Pattern COMMENT = Pattern.compile("(?s)(^|\\s)#.*");
+  private static final Pattern QUOTED = Pattern.compile("(?s)\\s*(\"[^\"]*\"|'[^']*')\\s*(#.*)?");
+
+  /** A sign of a token, a private key, or a URL with a password or a query. */
+  private static final Pattern SECRET =
+      Pattern.compile("lockstep_\\p{XDigit}{16}|eyJ|PRIVATE KEY|[@?]");
+
+  /** Throws IllegalArgumentException if curly quotes or invisible blanks surround the value. */
+  public Setting {
+    if (!QUOTED.matcher(written).matches() && ODD_END.matcher(written).find()) {
+      throw new IllegalArgumentException(
+          origin
+              + ": '"
+              + shown(line)
+              + "' has a curly quote or an invisible blank around its value: write straight"
+              + " quotes, and remove such blanks");
+    }
+  }
+
+  /** The setting in a variable of the environment. */
+  public static Setting ofVariable(String variable, String written) {
+    return new Setting(written, variable, variable + "=" + written);
   }
 
   /** The value without its quotes, surrounding blanks, and the comment after it. */
   public String value() {
-    if (isLiteral) {
-      return written;
-    }
-    String text = strip(written);
-    Matcher quoted = QUOTED.matcher(text);
+    Matcher quoted = QUOTED.matcher(written);
     if (quoted.matches()) {
-      String inQuotes = quoted.group(1);
-      return inQuotes.substring(1, inQuotes.length() - 1);
+      return written.substring(quoted.start(1) + 1, quoted.end(1) - 1);
     }
-    return strip(COMMENT.matcher(text).replaceFirst(""));
+    return COMMENT.matcher(written).replaceFirst("").strip();
   }
 
-  /** Removes blanks around the text, including Unicode blanks such as the no-break space. */
-  public static String strip(String text) {
-    return AROUND.matcher(text).replaceAll("");
+  /**
+   * Returns a line for a message, with the numbers of curly quotes and invisible characters. Stars
+   * replace all other text if the line may have a secret.
+   */
+  public static String shown(String line) {
+    boolean secret = SECRET.matcher(ODD.matcher(line).replaceAll("")).find();
+    return ODD.matcher(secret ? line.replaceAll("[^" + ODD + "]+", "***") : line)
+        .replaceAll(odd -> "<U+%04X>".formatted(odd.group().codePointAt(0)));
   }
 }

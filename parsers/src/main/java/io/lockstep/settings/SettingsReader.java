@@ -11,9 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a file of settings: lines of {@code name=value} in the syntax of {@link Properties}. Each
@@ -29,12 +27,9 @@ public final class SettingsReader {
 
   private final Path path;
   private final Collection<String> names;
-  private final BiPredicate<String, String> namesFile;
   private final Map<String, Setting> settings = new TreeMap<>();
 
-  private SettingsReader(
-      Path path, Collection<String> names, BiPredicate<String, String> namesFile) {
-    this.namesFile = namesFile;
+  private SettingsReader(Path path, Collection<String> names) {
     this.path = path;
     this.names = names;
   }
@@ -46,31 +41,16 @@ public final class SettingsReader {
    * @throws IllegalArgumentException if the file has an error
    */
   public static Map<String, Setting> read(Path path, Collection<String> names) throws IOException {
-    return read(path, names, (name, value) -> false);
-  }
-
-  /**
-   * As {@link #read(Path, Collection)}, but takes a path as it is written if only that file exists.
-   *
-   * @param namesFile whether the setting with this name and value is the path of an existing file
-   */
-  public static Map<String, Setting> read(
-      Path path, Collection<String> names, BiPredicate<String, String> namesFile)
-      throws IOException {
-    SettingsReader reader = new SettingsReader(path, names, namesFile);
+    SettingsReader reader = new SettingsReader(path, names);
     reader.readLines(reader.text());
     return reader.settings;
   }
 
   /** Normalizes a name that may have capitals, underscores, or the prefix {@code LOCKSTEP_}. */
   public static String plainName(String written) {
-    return Setting.strip(written)
-        .toLowerCase(Locale.ROOT)
-        .replace('_', '-')
-        .replaceFirst("^(--|lockstep-)", "");
+    return written.toLowerCase(Locale.ROOT).replace('_', '-').replaceFirst("^(--|lockstep-)", "");
   }
 
-  /** Decodes UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. */
   private String text() throws IOException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(path)) {
@@ -80,15 +60,15 @@ public final class SettingsReader {
       throw new IllegalArgumentException(
           path + " has more than 1 MiB: check that it is the right file");
     }
-    boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
-    String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+    String text = new String(bytes, StandardCharsets.UTF_8);
     if (text.indexOf('\0') >= 0) {
-      throw wrong(1, "the file is encoded as UTF-16, or is not text: save it as UTF-8");
+      throw new IllegalArgumentException(path + " is not text in UTF-8: save it as UTF-8");
     }
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
-  private void readLines(String text) {
+  /** Gives each logical line to Properties alone, which reports no lines and no repetitions. */
+  private void readLines(String text) throws IOException {
     String[] lines = LINE_END.split(text, -1);
     for (int i = 0; i < lines.length; i++) {
       int number = i + 1;
@@ -97,60 +77,33 @@ public final class SettingsReader {
         while (CONTINUED.matcher(lines[i]).matches() && i + 1 < lines.length) {
           logicalLine.append('\n').append(lines[++i]);
         }
-        if (readLiteralPath(number, lines[number - 1], logicalLine.toString())) {
-          i = number - 1;
-        } else {
-          readLine(number, logicalLine.toString());
-        }
+        readLine(number, lines[number - 1], logicalLine.toString());
       }
     }
   }
 
-  /** Returns whether the text after the equals sign names a file, and the parsed line does not. */
-  private boolean readLiteralPath(int number, String line, String logicalLine) {
-    int equals = line.indexOf('=');
-    String name = plainName(line.substring(0, Math.max(0, equals)));
-    Setting literal = new Setting(line.substring(equals + 1).strip(), origin(number), true);
-    if (!namesFile.test(name, literal.value())) {
-      return false;
-    }
-    Properties parsed = parse(logicalLine);
-    if (parsed != null
-        && parsed.values().stream()
-            .anyMatch(value -> namesFile.test(name, new Setting((String) value, "").value()))) {
-      return false;
-    }
-    add(number, name, literal);
-    return true;
-  }
-
-  /** Returns null if the line has a wrong Unicode escape. */
-  private static @Nullable Properties parse(String line) {
+  private void readLine(int number, String firstLine, String logicalLine) throws IOException {
     Properties parsed = new Properties();
     try {
-      parsed.load(new StringReader(line));
-      return parsed;
-    } catch (IOException | IllegalArgumentException malformed) {
-      return null;
-    }
-  }
-
-  private void readLine(int number, String line) {
-    Properties parsed = parse(line);
-    if (parsed == null) {
+      parsed.load(new StringReader(logicalLine));
+    } catch (IllegalArgumentException malformed) {
       throw wrong(number, "\\u begins a Unicode escape: write \\\\ for a backslash");
     }
     for (String written : parsed.stringPropertyNames()) {
       String name = plainName(written);
       if (!names.contains(name)) {
-        throw wrong(
-            number,
-            Spelling.nearest(name, names)
-                .map(known -> "'" + written + "' is not an option; did you mean '" + known + "'?")
-                .orElse("the name is not an option; there are " + String.join(", ", names)));
+        throw wrong(number, unknown(written));
       }
-      add(number, name, new Setting(parsed.getProperty(written), origin(number)));
+      add(number, name, new Setting(parsed.getProperty(written), origin(number), firstLine));
     }
+  }
+
+  /** Quotes the name only if it is like that of an option: otherwise it may be a secret. */
+  private String unknown(String name) {
+    return Spelling.nearest(plainName(Setting.ODD.matcher(name).replaceAll("")), names)
+        .map(known ->
+            "'" + Setting.shown(name) + "' is not an option; did you mean '" + known + "'?")
+        .orElse("the name is not an option; there are " + String.join(", ", names));
   }
 
   private void add(int number, String name, Setting setting) {

@@ -16,7 +16,7 @@ public final class DataFolder {
   private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
 
   /** A path that begins with an unclosed quote, or has a variable that only a shell replaces. */
-  private static final Pattern INCOMPLETE = Pattern.compile("^[\"'“”‘’].*|.*\\$\\w.*");
+  private static final Pattern INCOMPLETE = Pattern.compile("^[\"'].*|.*\\$\\w.*");
 
   private DataFolder() {}
 

@@ -118,7 +118,7 @@ public final class Defaults implements IDefaultValueProvider {
     if (written == null) {
       return null;
     }
-    String path = new Setting(written, "").value();
+    String path = Setting.ofVariable("LOCKSTEP_CONFIG", written).value();
     if (path.isEmpty()) {
       throw new IllegalArgumentException("LOCKSTEP_CONFIG is empty: name a file, or unset it");
     }
@@ -133,12 +133,12 @@ public final class Defaults implements IDefaultValueProvider {
     String name = OptionNames.of(option);
     String variable = OptionNames.variable(name);
     String written = environment.get(variable);
-    Setting setting = written == null ? file.get(name) : new Setting(written, variable);
-    if (setting == null) {
-      return null;
-    }
-    used.put("--" + name, setting);
     try {
+      Setting setting = written == null ? file.get(name) : Setting.ofVariable(variable, written);
+      if (setting == null) {
+        return null;
+      }
+      used.put("--" + name, setting);
       return name.equals("data") ? DataFolder.of(setting) : setting.value();
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(

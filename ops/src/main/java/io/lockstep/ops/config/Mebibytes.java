@@ -1,7 +1,6 @@
 package io.lockstep.ops.config;
 
 import io.lockstep.frontend.request.Sizes;
-import io.lockstep.settings.Setting;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -14,7 +13,7 @@ public final class Mebibytes implements ITypeConverter<Integer> {
 
   @Override
   public Integer convert(String text) {
-    String size = Setting.strip(text);
+    String size = text.strip();
     boolean number = NUMBER.matcher(size).matches();
     // Sizes.bytes would report a very long number as malformed, not as too large.
     long bytes = number && size.length() > 9 ? Long.MAX_VALUE : bytes(number ? size + "m" : size);

@@ -82,11 +82,11 @@ class DefaultsTest {
         "data=/srv/n1\nsegment-mib=16\n",
         "\uFEFFdata=/srv/n1\nsegment-mib=16\n",
         "data=/srv/n1 \t\nsegment-mib=16 \n",
-        "data=/srv/n1\u00A0\r\nsegment-mib=16\r\n",
+        "data=/srv/n1\r\nsegment-mib=16\r\n",
         "data=/srv/n1\rsegment-mib=16",
         "data=\"/srv/n1\"\nsegment-mib=\"16\"\n",
         "data='/srv/n1' # disk\nsegment-mib='16'# MiB\n",
-        "data=“/srv/n1”\nsegment-mib=16",
+        "data=/srv/n1 # the “fast”\u00A0disk\nsegment-mib=16",
         "data=/srv/n1 # disk\nsegment-mib=16 # 'MiB'\n",
         "data=/srv/n1\t#disk\nsegment-mib=16MB\n",
         "# n1\n! of three\n\n  data : /srv/n1\nsegment-mib 16\n",
@@ -108,6 +108,29 @@ class DefaultsTest {
     assertEquals("/srv/n 1\"", parseFile("data=/srv/n 1\"", StandardCharsets.UTF_8).data);
     assertEquals("/srv/a #1 ", parseFile("data=\"/srv/a #1 \"", StandardCharsets.UTF_8).data);
     assertEquals("/srv/Köln", parseFile("data=/srv/K\\u00f6ln", StandardCharsets.UTF_8).data);
+  }
+
+  @Test
+  void curlyQuotesAndInvisibleBlanksStayInsideAValue() throws IOException {
+    assertEquals("Ann’s\u00A0n1", parseFile("client=Ann’s\u00A0n1", StandardCharsets.UTF_8).client);
+    assertEquals("“n1”\u00A0", parseFile("client='“n1”\u00A0'", StandardCharsets.UTF_8).client);
+  }
+
+  @Test
+  void curlyQuoteOrInvisibleBlankAroundAValueIsRefusedAndShown() {
+    Map.of(
+            "data=“/srv/n1”", "'data=<U+201C>/srv/n1<U+201D>' has a curly quote or an invisible",
+            "data=/srv/n1\u00A0 \r\n", "'data=/srv/n1<U+00A0> ' has",
+            "data= \u200B/srv/n1", "'data= <U+200B>/srv/n1' has",
+            "data=/srv/n1\u00A0# disk", "'data=/srv/n1<U+00A0># disk' has",
+            "data='/srv/a #1'\u3000", "'data='/srv/a #1'<U+3000>' has",
+            "\u00A0\u00A0DATA=/srv/n1", "'<U+00A0><U+00A0>DATA' is not an option; did you mean",
+            "client=‘ann:s3cret@h:1’", "'***<U+2018>***<U+2019>' has",
+            "data=lockstep_0123456789abcdef_s3cret\uFEFF", "'***<U+FEFF>' has")
+        .forEach((line, says) -> refused("line 1: " + says, line, StandardCharsets.UTF_8));
+    Exception refusal =
+        assertThrows(ParameterException.class, () -> parse(Map.of("LOCKSTEP_DATA", "‘/srv/n1’")));
+    assertTrue(refusal.getMessage().contains("=<U+2018>/srv/n1<U+2019>"), refusal.getMessage());
   }
 
   @Test
@@ -148,7 +171,10 @@ class DefaultsTest {
         "line 2: the file is not encoded as UTF-8",
         "# Köln\ndata=Köln\n",
         StandardCharsets.ISO_8859_1);
-    refused("line 1: the file is encoded as UTF-16", "client=h:1\n", StandardCharsets.UTF_16LE);
+    for (String text : List.of("client=h:1\n", "\uFEFFclient=h:1\n", "# n1\n")) {
+      refused(" is not text in UTF-8: save it as UTF-8", text, StandardCharsets.UTF_16LE);
+      refused(" is not text in UTF-8: save it as UTF-8", text, StandardCharsets.UTF_16BE);
+    }
     refused("line 1: \\u begins", "data=C:\\users", utf8);
     refused("is not a complete path", "data=\"/srv/n1\n", utf8);
     refused("is not a complete path", "data=$HOME/n1\n", utf8);

@@ -8,11 +8,8 @@ import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.node.FakeCheckout.Run;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,12 +136,18 @@ class LauncherMemoryTest {
         "heap=\\\n  4g"
       })
   void optionsFileSetsTheHeapInEachSpelling(String text) throws Exception {
-    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
-      Path file = Files.writeString(directory.resolve("n1.properties"), text, charset);
-      Run node = checkout.launch(Map.of(), "node", "--check", "--config", file.toString());
-      assertEquals("-Xmx4096m", node.last("-Xmx"));
-      assertFalse(node.output().contains("heapIsDefault"), node.output());
-    }
+    Path file = Files.writeString(directory.resolve("n1.properties"), text);
+    Run node = checkout.launch(Map.of(), "node", "--check", "--config", file.toString());
+    assertEquals("-Xmx4096m", node.last("-Xmx"));
+    assertFalse(node.output().contains("heapIsDefault"), node.output());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"heap=“4g”", "heap=4g\u00A0", "\u00A0heap=4g"})
+  void heapWithCurlyQuotesOrInvisibleBlanksIsLeftForTheNodeToRefuse(String text) throws Exception {
+    Path file = Files.writeString(directory.resolve("n1.properties"), text);
+    Run node = checkout.launch(Map.of(), "node", "--check", "--config", file.toString());
+    assertTrue(node.output().contains("heapIsDefault"), node.output());
   }
 
   @Test

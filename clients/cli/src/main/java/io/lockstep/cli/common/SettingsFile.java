@@ -43,13 +43,14 @@ final class SettingsFile {
 
   private void read() {
     try {
-      values.putAll(SettingsReader.read(file, NAMES, this::namesFile));
+      values.putAll(SettingsReader.read(file, NAMES));
     } catch (IOException e) {
       throw CommandException.usage(
           "cannot read the settings in " + file + ": " + Failures.of(e).getMessage());
     } catch (IllegalArgumentException e) {
       throw CommandException.usage(String.valueOf(e.getMessage()));
     }
+    PATHS.stream().filter(values::containsKey).map(values::get).forEach(this::requireEscapes);
   }
 
   /** The value of a setting, or null if it is absent or empty. */
@@ -64,8 +65,20 @@ final class SettingsFile {
     return value == null ? null : resolve(value);
   }
 
-  private boolean namesFile(String name, String value) {
-    return PATHS.contains(name) && !value.isEmpty() && Files.exists(resolve(value));
+  /** Refuses a path that exists only with the characters that the syntax removes. */
+  private void requireEscapes(Setting path) {
+    String line = path.line();
+    if (exists(line.substring(line.indexOf('=') + 1).strip()) && !exists(path.value())) {
+      throw CommandException.usage(
+          path.origin()
+              + ": '"
+              + Setting.shown(line)
+              + "' loses a part of its path: write \\\\ for a backslash, and put it in quotes");
+    }
+  }
+
+  private boolean exists(String path) {
+    return !path.isEmpty() && Files.exists(resolve(path));
   }
 
   private Path resolve(String value) {

@@ -95,12 +95,13 @@ class CommonOptionsTest {
   }
 
   @Test
-  void fileFromWindowsGivesTheSameSettings() throws Exception {
+  void fileFromWindowsIsReadUnlessItIsInUtf16() throws Exception {
     String text = "# cluster\r\n Endpoints = a:1, b:2 \r\n\r\n";
     Path file = write("client.properties", "\uFEFF" + text);
     assertEquals(List.of("http://a:1", "http://b:2"), settings().endpoints());
     Files.writeString(file, text, UTF_16);
-    assertEquals(List.of("http://a:1", "http://b:2"), settings().endpoints());
+    String message = assertThrows(CommandException.class, this::settings).getMessage();
+    assertEquals(file + " is not text in UTF-8: save it as UTF-8", message);
   }
 
   @ParameterizedTest
@@ -124,9 +125,14 @@ class CommonOptionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a\\b", "team #1", "#1", "CORP\\users", "end\\", "'quoted'"})
-  void pathIsTakenAsWrittenIfOnlyThatFileExists(String name) throws Exception {
+  void pathWithoutItsEscapesIsRefusedAndTheAdviceHelps(String name) throws Exception {
     write("client.properties", "auth-token-file = " + name + "\ntimeout=3s");
     write(name, "literal");
+    String message = assertThrows(CommandException.class, this::settings).getMessage();
+    assertTrue(message.matches(".*, line 1: .*: write \\\\\\\\ for a backslash.*"), message);
+
+    write(
+        "client.properties", "auth-token-file=\"" + name.replace("\\", "\\\\") + "\"\ntimeout=3s");
     assertEquals("literal", settings().token());
     assertEquals(Duration.ofSeconds(3), settings().timeout());
   }

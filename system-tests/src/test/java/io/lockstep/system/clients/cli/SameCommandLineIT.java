@@ -132,6 +132,11 @@ class SameCommandLineIT {
                 "\ufeff# a comment\r\n  LOCKSTEP_ENDPOINTS = \"URL\" # mine\r\ntimeout: 1 M\r\n",
                 "! a comment\r--endpoints URL,\\\n   URL\ntimeout=\\u0031m\nTimeout=1m\ncerts=",
                 "endpoints=URL\nauth-token-file=a\\b #1",
+                "endpoints=URL\nauth-token-file='a\\\\b #1'",
+                "endpoints=‘URL’",
+                "endpoints=“ann:s3cret@URL” # mine",
+                "endpoints=URL\u00a0# mine",
+                "\u200bendpoints=URL",
                 "endpoints=URL\nendpoint=URL",
                 "endpoints=URL\nsecret=lockstep",
                 "endpoints=URL\n\nendpoints=other",
@@ -140,7 +145,7 @@ class SameCommandLineIT {
                 "endpoints=URL\0")
             .map(text -> Arguments.of(text, UTF_8)),
         Stream.of(
-            Arguments.of("endpoints=‘URL’\r\n", UTF_16),
+            Arguments.of("endpoints=URL\r\n", UTF_16),
             Arguments.of("endpoints=URL\ncerts=ä", ISO_8859_1)));
   }
 
