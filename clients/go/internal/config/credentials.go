@@ -173,7 +173,7 @@ func (s *Credentials) readFolder() error {
 // asPEM returns the text of a file that is in PEM or DER.
 func asPEM(name string, content []byte) (string, error) {
 	const sequence = "\x30" // the first byte of a certificate or key in DER
-	text := string(content)
+	text := strings.TrimRight(string(content), "\x00")
 	switch {
 	case strings.HasPrefix(text, sequence) && !strings.Contains(text, "-----BEGIN"):
 		label := map[string]string{".crt": "CERTIFICATE", ".key": "PRIVATE KEY"}[filepath.Ext(name)]

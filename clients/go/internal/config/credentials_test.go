@@ -17,6 +17,7 @@ func TestCertificatesInOtherSpellingsGiveTheSameSettings(t *testing.T) {
 		"standard":  func(text string) string { return text },
 		"BOM, CRLF": func(text string) string { return "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n") },
 		"with text": func(text string) string { return "0 s:CN=a\n" + text + "end" },
+		"C string":  func(text string) string { return text + "\x00" },
 		"DER": func(text string) string {
 			block, _ := pem.Decode([]byte(text))
 			return string(block.Bytes)

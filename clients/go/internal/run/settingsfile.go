@@ -176,6 +176,10 @@ func unquote(written string) (value string, isPlain bool) {
 	if parts := regexp.MustCompile(`(?s)^\s*(?:"([^"]*)"|'([^']*)')\s*(?:#.*)?$`).FindStringSubmatch(written); parts != nil {
 		return cmp.Or(parts[1:]...), true
 	}
-	value = strings.TrimSpace(regexp.MustCompile(`(?s)(^|\s)#.*`).ReplaceAllString(written, ""))
-	return value, !regexp.MustCompile(`^\s*` + odd + `|` + invisible + `\s*(#|$)`).MatchString(written)
+	value = regexp.MustCompile(`(?s)(^|\s)#.*`).ReplaceAllString(written, "")
+	checked := value
+	if regexp.MustCompile(`^\s*["']`).MatchString(written) {
+		checked = written
+	}
+	return strings.TrimSpace(value), !regexp.MustCompile(`^\s*` + odd + `|` + invisible + `\s*(#|$)`).MatchString(checked)
 }

@@ -26,6 +26,7 @@ func TestSettingLosesItsQuotesEscapesAndComment(t *testing.T) {
 		`certs=a\\b # “mine”`:     `a\b`,
 		`certs: "#1" # mine`:      "#1",
 		"certs=# none":            "",
+		"certs=a # mine\u00a0":    "a",
 		"certs=Ann’s\u00a0folder": "Ann’s\u00a0folder",
 		"certs='“a”\u00a0'":       "“a”\u00a0",
 	} {

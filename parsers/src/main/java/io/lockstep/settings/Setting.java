@@ -28,7 +28,9 @@ public record Setting(String written, String origin, String line) {
 
   /** Throws IllegalArgumentException if curly quotes or invisible blanks surround the value. */
   public Setting {
-    if (!QUOTED.matcher(written).matches() && ODD_END.matcher(written).find()) {
+    boolean opensQuote = written.matches("(?s)\\s*[\"'].*");
+    String checked = opensQuote ? written : COMMENT.matcher(written).replaceFirst("");
+    if (!QUOTED.matcher(written).matches() && ODD_END.matcher(checked).find()) {
       throw new IllegalArgumentException(
           origin
               + ": '"

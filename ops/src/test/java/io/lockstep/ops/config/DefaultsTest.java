@@ -86,7 +86,7 @@ class DefaultsTest {
         "data=/srv/n1\rsegment-mib=16",
         "data=\"/srv/n1\"\nsegment-mib=\"16\"\n",
         "data='/srv/n1' # disk\nsegment-mib='16'# MiB\n",
-        "data=/srv/n1 # the “fast”\u00A0disk\nsegment-mib=16",
+        "data=/srv/n1 # the “fast”\u00A0disk\u00A0\nsegment-mib=16",
         "data=/srv/n1 # disk\nsegment-mib=16 # 'MiB'\n",
         "data=/srv/n1\t#disk\nsegment-mib=16MB\n",
         "# n1\n! of three\n\n  data : /srv/n1\nsegment-mib 16\n",

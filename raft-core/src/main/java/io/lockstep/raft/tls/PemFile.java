@@ -79,7 +79,7 @@ final class PemFile {
     if (isDer && FileKind.of(bytes) == null) {
       String type = DER_KEY.matcher(content).lookingAt() ? PrivateKeyFile.PKCS8 : DER;
       blocks.add(new Block(type, Base64.getEncoder().encodeToString(bytes)));
-    } else if (content.contains("\0") && FileKind.of(bytes) == null) {
+    } else if (content.trim().contains("\0") && FileKind.of(bytes) == null) {
       throw refusal("is neither DER nor text in UTF-8: save it as PEM in UTF-8");
     }
   }

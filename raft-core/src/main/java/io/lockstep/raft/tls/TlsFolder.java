@@ -152,7 +152,7 @@ final class TlsFolder {
   private TlsFilesException wrongKey(
       PrivateKeyFile keys, List<X509Certificate> certificates, List<X509Certificate> authorities)
       throws TlsFilesException {
-    String advice = "Copy both files again from the same source";
+    String advice = "It may be damaged. Copy both files again from the same source";
     if (certificates.stream().allMatch(each -> each.getBasicConstraints() >= 0)) {
       advice = certificateFile + " holds only CA certificates: put the node's certificate into it";
     }

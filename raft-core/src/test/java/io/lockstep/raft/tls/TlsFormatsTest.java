@@ -73,6 +73,7 @@ class TlsFormatsTest {
             "\uFEFF" + pem,
             "  \n" + pem.replace("\n", "  \n") + " \n\n",
             pem.stripTrailing(),
+            pem + "\0",
             "Certificate:\n    Data:\n" + pem)) {
       write(name, text);
       assertEquals("n1", TlsIdentity.load(files).name().name());

@@ -118,7 +118,7 @@ public record PemFile(Path path, String content) {
     if (content.indexOf(SEQUENCE) == 0 && !content.contains("-----BEGIN")) {
       return List.of(content.getBytes(StandardCharsets.ISO_8859_1));
     }
-    if (content.contains("\0")) {
+    if (content.trim().contains("\0")) {
       throw new IllegalArgumentException(
           path + " is neither DER nor text in UTF-8. Save it as PEM in UTF-8.");
     }

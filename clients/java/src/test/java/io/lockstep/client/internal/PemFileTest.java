@@ -29,6 +29,7 @@ class PemFileTest {
         List.of(
             "openssl pkey -in own -traditional",
             "openssl pkey -in own -outform DER",
+            "(cat own; head -c 1 /dev/zero)",
             "cat tls.crt other own")) {
       // A changed folder is valid only if its key belongs to the certificate.
       assertNotSame(first, readWithKey(form, first), form);
