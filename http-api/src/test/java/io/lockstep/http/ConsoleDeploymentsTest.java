@@ -29,6 +29,8 @@ class ConsoleDeploymentsTest extends ConsoleTestBase {
     Waiting.until(
         "the leader has committed its log",
         () -> trio.leader.raft.status().commitIndex() >= lastIndex);
+    // The node notices only at its next periodic check that the stall of its last term is over.
+    Waiting.until("the leader takes writes", () -> !trio.leader.coordinator.commitsNothing());
     trio.network.dropEntries(true);
     page.click(verb);
     Waiting.until(
