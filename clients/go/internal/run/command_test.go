@@ -99,6 +99,22 @@ func TestChildStaysWithTheCommandOnlyIfASignalHasTakenItsParent(t *testing.T) {
 	}
 }
 
+func TestSearchFindsAChildWhoseParentExitsMeanwhile(t *testing.T) {
+	all, err := adoptOrphans()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, pid := startScript(t, all, detached)
+	found := all.below(func(int) (isSpared bool) {
+		c.signalFirst(syscall.SIGKILL)
+		await(t, func() bool { return isZombie(c.first) })
+		return false
+	})
+	if !slices.Contains(found, pid) {
+		t.Error("the search has missed", pid, "and found", found)
+	}
+}
+
 // startScript returns the command, and the id of its child, which sleeps by then.
 func startScript(t *testing.T, all *descendants, script string) (*command, int) {
 	file := filepath.Join(t.TempDir(), "pid")

@@ -69,11 +69,31 @@ func reap(options int, changed func(pid int, status syscall.WaitStatus)) bool {
 }
 
 // below returns the children that are not spared, and with /proc their descendants.
-func (d *descendants) below(isSpared func(child int) bool) []int {
-	found := slices.DeleteFunc(d.children(), isSpared)
-	for i := 0; d.hasProc && i < len(found); i++ {
-		next, _ := listedChildren(found[i]) // The process may have exited.
-		found = append(found, next...)
+// A process whose parent exits during the search becomes a child, so it lists the children until none is new.
+func (d *descendants) below(isSpared func(child int) bool) (found []int) {
+	if !d.hasProc {
+		return slices.DeleteFunc(d.children(), isSpared)
+	}
+	const listingsMax = 8 // A command can make new orphans without end.
+	isKnown := map[int]bool{}
+	for range listingsMax {
+		searched := len(found)
+		for _, child := range d.children() {
+			if !isKnown[child] && !isSpared(child) {
+				found = append(found, child)
+			}
+			isKnown[child] = true
+		}
+		if len(found) == searched {
+			break
+		}
+		for ; searched < len(found); searched++ {
+			next, _ := listedChildren(found[searched]) // The process may have exited.
+			for _, pid := range next {
+				isKnown[pid] = true
+			}
+			found = append(found, next...)
+		}
 	}
 	return found
 }
