@@ -59,7 +59,7 @@
 
   <properties>
     <!-- The version of the server, all clients and all packages. -->
-    <revision>0.10.0</revision>
+    <revision>0.11.0</revision>
     <!-- The public repository and the maintainers' address. Replace both placeholders before you publish: see RELEASING.md. -->
     <release.url>https://lockstep.invalid/lockstep</release.url>
     <release.email>developers@lockstep.invalid</release.email>

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	userAgent       = "lockstep-go/0.10.0"
+	userAgent       = "lockstep-go/0.11.0"
 	problemBytesMax = 1 << 20
 	// The client gives up a little later than the node, so that the node's reason arrives.
 	grace = 100 * time.Millisecond

@@ -9,7 +9,7 @@ import { hasTimedOut, onAbort, type Waiting } from "./signals.js";
 import type { Transport } from "./transport.js";
 import type { ApiResponse } from "./types.js";
 
-const USER_AGENT = "lockstep-node/0.10.0";
+const USER_AGENT = "lockstep-node/0.11.0";
 const PROBLEM_BYTES_MAX = 1 << 20;
 /** The client gives up a little later than the node, so that the node's reason arrives. */
 const GRACE_MS = 100;

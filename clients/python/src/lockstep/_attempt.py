@@ -24,7 +24,7 @@ T = TypeVar("T")
 Reader = Callable[[Connection, Response], T]
 """Makes the result of a call."""
 
-_USER_AGENT = "lockstep-python/0.10.0"
+_USER_AGENT = "lockstep-python/0.11.0"
 _LIMIT_MIN = 0.1
 _LIMIT_MAX = 60.0
 # The client gives up a little later than the node, so that the node's reason arrives.

@@ -70,7 +70,7 @@ class UpgradeTest {
     JsonNode last = blocked.at("/members/2");
     assertFalse(last.path("connected").asBoolean());
     assertTrue(last.has("report_age_ms") && last.has("applied_index"), "the last report is shown");
-    for (String body : List.of("", "{\"level\":10}")) {
+    for (String body : List.of("", "{\"level\":11}")) {
       Response refused = awaitLeaderAndUpgrade(http, body);
       assertEquals(409, refused.status(), refused::text);
       assertEquals("member-too-old", refused.json().path("code").asText());
@@ -81,13 +81,13 @@ class UpgradeTest {
     NETWORK.reconnect(disconnected);
     awaitReports();
     Response raised = awaitLeaderAndUpgrade(http, "");
-    assertEquals("{\"level\":10}", raised.json().toString());
+    assertEquals("{\"level\":11}", raised.json().toString());
     Waiting.until(
         "all members are at the level",
         () -> nodes.stream().allMatch(node -> node.coordinator.view().level() == Level.NEWEST));
-    Response again = http.post(UPGRADE, "{\"level\":10}");
-    assertEquals("{\"level\":10}", again.json().toString(), "the cluster has this level already");
-    Response unknown = http.post(UPGRADE, "{\"level\":11}");
+    Response again = http.post(UPGRADE, "{\"level\":11}");
+    assertEquals("{\"level\":11}", again.json().toString(), "the cluster has this level already");
+    Response unknown = http.post(UPGRADE, "{\"level\":12}");
     assertEquals(409, unknown.status(), unknown::text);
     assertEquals("[\"n1\",\"n2\",\"n3\"]", unknown.json().path("members").toString());
   }

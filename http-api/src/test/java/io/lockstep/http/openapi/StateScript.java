@@ -495,7 +495,7 @@ final class StateScript {
 
   private void operations() throws IOException {
     request(409, "DELETE", "/v1/cluster/members/n1", "");
-    request(409, "POST", "/v1/cluster:upgrade", "{\"level\":11}");
+    request(409, "POST", "/v1/cluster:upgrade", "{\"level\":12}");
     request(200, "POST", "/v1/cluster:upgrade", "");
     request(200, "DELETE", "/v1/cluster/history?before_revision=1", "");
     request(200, "DELETE", "/v1/cluster/history?before_time=1h", "");

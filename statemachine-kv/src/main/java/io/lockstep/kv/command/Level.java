@@ -11,7 +11,7 @@ package io.lockstep.kv.command;
  * object as the quota counts it.
  *
  * <pre>{@code
- * if (draft.level >= Level.TENTH) {
+ * if (draft.level >= Level.ELEVENTH) {
  * // the new rule
  * } else {
  * // what earlier programs do
@@ -61,11 +61,14 @@ public final class Level {
   /** The rules of the ninth release, in which a pause excuses only the due times inside it. */
   public static final int NINTH = 9;
 
-  /** The rules that no release has yet, so they may still change. */
+  /** The rules of the tenth release, which added limits of ids, and ages tokens during a stop. */
   public static final int TENTH = 10;
 
+  /** The rules that no release has yet, so they may still change. */
+  public static final int ELEVENTH = 11;
+
   /** The highest level that this program supports. */
-  public static final int NEWEST = TENTH;
+  public static final int NEWEST = ELEVENTH;
 
   /**
    * The lowest level at which a node serves clients: that of the previous release. The leader
@@ -88,6 +91,7 @@ public final class Level {
       case EIGHTH -> 18;
       case NINTH -> 19;
       case TENTH -> 20;
+      case ELEVENTH -> 21;
       default -> throw new UnknownLevel(level);
     };
   }

@@ -73,6 +73,7 @@ class CommandTraitsTest {
     assertEquals(17, Level.formatMax(Level.SEVENTH));
     assertEquals(18, Level.formatMax(Level.EIGHTH));
     assertEquals(19, Level.formatMax(Level.NINTH));
+    assertEquals(20, Level.formatMax(Level.TENTH));
   }
 
   @Test

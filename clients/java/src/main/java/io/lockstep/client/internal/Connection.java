@@ -132,7 +132,7 @@ final class Connection {
     ClassicHttpRequest message =
         new BasicClassicHttpRequest(request.method, null, null, origin + target);
     message.addHeader("Host", endpoint.authority);
-    message.addHeader("User-Agent", "lockstep-java/0.10.0");
+    message.addHeader("User-Agent", "lockstep-java/0.11.0");
     // Without this header, a proxy may compress the response (RFC 9110, section 12.5.3).
     message.addHeader("Accept-Encoding", "identity");
     headers.forEach(message::addHeader);
