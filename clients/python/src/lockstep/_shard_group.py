@@ -122,9 +122,7 @@ class ShardGroup:
         does not wait for that. With `keep_tasks`, only the tasks stop whose shards end or move. Use
         that only for work that does not depend on the count.
         """
-        body: Json = {"count": _in_range("count", count, _COUNT_MAX)}
-        if keep_tasks:
-            body["keep_tasks"] = True
+        body: Json = {"count": _in_range("count", count, _COUNT_MAX), "keep_tasks": keep_tasks}
         self._call(Request("POST", f"{self._target.path()}:resize", body=body))
 
     def remove_worker(self, worker: str) -> None:

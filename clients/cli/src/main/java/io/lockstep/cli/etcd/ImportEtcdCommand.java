@@ -7,6 +7,7 @@ import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.etcd.Mirror.Pass;
 import io.lockstep.cli.run.Signals;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
 import io.lockstep.client.Lockstep;
@@ -80,13 +81,17 @@ public final class ImportEtcdCommand extends ClusterCommand {
   }
 
   private void checkKeysStayProtected() {
-    if (source.authenticates() && !force && NetworkAccess.isOpen(api())) {
+    if (source.authenticates() && !force && isOpenToNetwork()) {
       throw CommandException.refused(
           "nothing was copied, because etcd authenticates its clients, but Lockstep is open to the"
               + " network: clients need no permission of their own to read from it. Give each"
               + " client a user, run 'lockstep auth mode enforce', and let the user anonymous read"
               + " nothing. To copy anyway, add --force");
     }
+  }
+
+  private boolean isOpenToNetwork() {
+    return api().call(ApiRequest.get("/v1/auth")).json().flag("open_to_network");
   }
 
   private void follow(Mirror mirror, Pass copied) throws InterruptedException {

@@ -66,10 +66,7 @@ final class JobOutput {
   }
 
   private static List<String> problems(Json job) {
-    return Stream.concat(
-            Stream.of("overrunning", "failing", "late").filter(job::flag),
-            job.has("other_schedule") ? Stream.of("conflicting") : Stream.empty())
-        .toList();
+    return Stream.of("overrunning", "failing", "late", "conflicting").filter(job::flag).toList();
   }
 
   private static List<Column> jobColumns(Times times) {

@@ -108,9 +108,8 @@ public final class ShardCommands {
 
     @Override
     protected int run() {
-      Json body = Json.object().put("count", count);
-      Json result =
-          post(target() + ":resize", keepsTasks ? body.put("keep_tasks", true) : body, Retry.KEYED);
+      Json body = Json.object().put("count", count).put("keep_tasks", keepsTasks);
+      Json result = post(target() + ":resize", body, Retry.KEYED);
       output().result(result, "'" + group + "' has " + Text.count(count, "shard") + ".");
       return ExitStatus.OK;
     }

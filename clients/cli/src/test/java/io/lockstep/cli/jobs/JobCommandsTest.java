@@ -23,6 +23,7 @@ class JobCommandsTest {
       """
       {'name':'report','kind':'once','state':'running','late':true,'overrunning':true,
        'schedule':{'cron':'0 3 * * *','zone':'Europe/Berlin','grace_ms':600000},
+       'conflicting':true,
        'other_schedule':{'cron':'@daily','zone':'UTC'},'next_due':'2027-03-30T03:00:00+02:00',
        'missed':['2027-03-29T03:00:00+02:00','2027-03-28T03:00:00+02:00'],
        'runs':[{%s,'manual':true},{%s,'due':'2027-03-27T03:00:00+01:00'}]}
@@ -33,7 +34,7 @@ class JobCommandsTest {
   private static final String CONFLICTING =
       """
       {'name':'split','state':'ok','schedule':{'cron':'@daily','zone':'UTC'},
-       'other_schedule':{'cron':'@hourly','zone':'UTC'}}
+       'conflicting':true,'other_schedule':{'cron':'@hourly','zone':'UTC'}}
       """;
   private static final String WARNING =
       "different schedules for the job 'report', 0 3 * * * in Europe/Berlin and @daily in UTC";

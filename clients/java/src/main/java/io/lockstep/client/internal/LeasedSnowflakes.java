@@ -64,7 +64,7 @@ final class LeasedSnowflakes implements SnowflakeGenerator {
     this.clock = clock;
     this.timeoutNanos = timeout.toNanos();
     this.pool = pool;
-    this.worker = lease();
+    this.worker = pool.get();
     this.timestamp = worker.minTimestampMillis;
     this.tick = Math.floorDiv(clock.nanos(), TICK_NANOS) - 1;
   }
@@ -169,18 +169,9 @@ final class LeasedSnowflakes implements SnowflakeGenerator {
   private void replaceWorker() {
     nextId = endId;
     Worker old = worker;
-    worker = lease();
+    worker = pool.get();
     timestamp = worker.minTimestampMillis;
     old.release.run();
-  }
-
-  private Worker lease() {
-    Worker leased = pool.get();
-    if (leased.timer.expiry().maxTimestampMillis() == Expiry.NO_LIMIT) {
-      leased.release.run();
-      throw error("level-too-low", "Snowflake ids need level 10. Upgrade the cluster.");
-    }
-    return leased;
   }
 
   @Override

@@ -55,7 +55,7 @@ class SnowflakeTest {
     node.close();
   }
 
-  /** A renewal raises the limit by a TTL. Without a limit, the node is at level 9. */
+  /** A renewal raises the limit by a TTL. */
   private void grant(long minTimestamp, long limit) {
     String times = "'ttl_ms':30000,'expires_in_ms':30000,'renew_after_ms':10000";
     node.script =
@@ -67,10 +67,9 @@ class SnowflakeTest {
             return Reply.ok("{}");
           }
           int number = numbers.getAndIncrement();
-          String max = limit == 0 ? "" : ",'max_timestamp_ms':" + limit;
           return Reply.ok(
-              "{'id':%s,'lease':'l%s','min_timestamp_ms':%s,%s%s}"
-                  .formatted(number, number, minTimestamp, times, max));
+              "{'id':%s,'lease':'l%s','min_timestamp_ms':%s,'max_timestamp_ms':%s,%s}"
+                  .formatted(number, number, minTimestamp, limit, times));
         };
   }
 
@@ -206,13 +205,5 @@ class SnowflakeTest {
     pass(11);
     Waits.until(() -> worker.lease().remaining().toMillis() == TTL);
     worker.check(LEADER + 2 * TTL);
-  }
-
-  @Test
-  void clusterWithoutLimitsServesWorkerIdsButNoGenerator() {
-    grant(LEADER, 0);
-    ls.ids().leaseWorkerId("pool", 10, Duration.ofMillis(TTL)).check();
-    assertEquals("level-too-low", codeOf(() -> generator(LAYOUT)));
-    assertTrue(node.lines().contains("DELETE /v1/leases/l1"));
   }
 }
