@@ -5,20 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.TestCertificates;
-import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.kv.command.AuthMode;
-import io.lockstep.kv.command.Level;
-import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.TlsSource;
-import io.lockstep.service.LevelSupport;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Uses the console while the leader changes, over TLS, and at the level of the last release. */
+/** Uses the console while the leader changes, and over TLS. */
 class ConsoleDeploymentsTest extends ConsoleTestBase {
   /** Cuts the leader off when only it has the change, and confirms again after each failure. */
   private static void confirmWhileTheLeaderChanges(Trio trio, String verb) {
@@ -109,32 +104,6 @@ class ConsoleDeploymentsTest extends ConsoleTestBase {
       page.confirm("Save");
 
       page.awaitText("[aria-label=Key]", "Changed by boss");
-    }
-  }
-
-  @Test
-  void ninthLevelResizesOnlyFromTheCountThatTheDialogShowed() throws IOException {
-    NodeId self = new NodeId("n1");
-    try (HttpTestNode own =
-        HttpTestNode.withOldData(self, List.of(self), new TestNetwork(), () -> LevelSupport.FRESH)
-            .start()) {
-      use(own);
-      Waiting.until("the data is migrated", () -> http.get("/v1/kv/none").status() == 404);
-      assertEquals(Level.NINTH, node.coordinator.view().level());
-      post("/v1/shards/old:join", "{'count':4,'worker':'w','ttl':'1h'}");
-      open("shards/old");
-      page.click("Resize");
-      page.fill("dialog input", "8");
-      page.click("Resize");
-      page.awaitText("dialog .problem", "This needs level 10 of the cluster");
-      page.check("dialog input[type=checkbox]");
-      post("/v1/shards/old:resize", "{'count':64,'keep_tasks':true}");
-
-      page.click("Resize");
-
-      page.awaitText("dialog", "it was not resized", "has 64 shards");
-      page.confirm("Resize");
-      assertEquals(8, http.get("/v1/shards/old").json().get("count").asInt());
     }
   }
 }

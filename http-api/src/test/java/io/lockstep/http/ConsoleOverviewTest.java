@@ -109,7 +109,6 @@ class ConsoleOverviewTest extends ConsoleTestBase {
             "eu-1",
             ClientPorts.NONE,
             null,
-            () -> 0,
             () -> LevelSupport.FRESH);
     try (HttpTestNode own = HttpTestNode.lone(OPTIONS, Vertx.vertx(), host)) {
       use(own);

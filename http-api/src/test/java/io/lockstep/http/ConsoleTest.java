@@ -71,8 +71,8 @@ class ConsoleTest extends ConsoleTestBase {
         "dialog",
         MARKUP + " loses the lock",
         "next gets the lock next",
-        "lockstep locks release 'jobs/it'\\''s' --force --token %s --reason 'host died'"
-            .formatted(grant.get("token")));
+        "lockstep locks release 'jobs/it'\\''s' --force --token %s --lease %s --reason 'host died'"
+            .formatted(grant.get("token"), grant.get("lease").asText()));
     assertEquals(0, page.count("main img, dialog img"));
     page.confirm("Release by force");
     page.awaitText("[aria-label=Holders]", "next");
@@ -338,6 +338,8 @@ class ConsoleTest extends ConsoleTestBase {
         "standby leads next",
         "lockstep elections release primary --force --token "
             + won.get("token")
+            + " --lease "
+            + won.get("lease").asText()
             + " --reason stuck");
     page.confirm("Release by force");
     page.awaitText("[aria-label=Leader]", "standby");

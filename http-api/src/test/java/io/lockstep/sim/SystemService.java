@@ -69,15 +69,7 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
       String zone) {
     host =
         new HostInfo(
-            "",
-            "",
-            () -> -1,
-            () -> null,
-            zone,
-            ClientPorts.NONE,
-            null,
-            () -> node.hasSmallHeap() ? 16 << 20 : 64 << 20,
-            () -> LevelSupport.FRESH);
+            "", "", () -> -1, () -> null, zone, ClientPorts.NONE, null, () -> LevelSupport.FRESH);
     long seed = settings.seed();
     this.bug = bug;
     rules = SystemBug.rules(bug);

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param tls the certificate in use; null without TLS
  * @param zone the zone of the machine; empty if it has none
  * @param files null if the limit on open files suffices
- * @param heapBytes the maximum size of the heap; 0 if unknown
  */
 public record HostInfo(
     String version,
@@ -25,7 +24,6 @@ public record HostInfo(
     String zone,
     ClientPorts ports,
     @Nullable FileShortage files,
-    LongSupplier heapBytes,
     Supplier<LevelSupport> levelSupport) {
   /** An instance with no version, unknown disk space, no TLS and no zone. */
   public static final HostInfo NONE =
@@ -37,6 +35,5 @@ public record HostInfo(
           /* zone= */ "",
           ClientPorts.NONE,
           /* files= */ null,
-          /* heapBytes= */ () -> 0,
           () -> LevelSupport.FRESH);
 }

@@ -227,9 +227,6 @@ final class Housekeeping {
     if (access.mode() != AuthMode.OFF || mode == AuthMode.OFF) {
       return new Command.FirstQuota(parts.quotaBytes());
     }
-    if (mode == AuthMode.TRUST_LOOPBACK && view.level() < Level.TENTH) {
-      mode = AuthMode.ENFORCE; // A member does not know the mode, and the cluster must not be open.
-    }
     return new Command.ChangeAccess(access.condition(view.level()), new AccessChange.SetMode(mode));
   }
 

@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * @param predecessorMembers the members of a replaced cluster that try to connect to it
  * @param clients null while it starts or stops
  * @param files null if its limit on open files suffices
- * @param heapBytes the maximum size of its heap; 0 if unknown. A leader of version 0.9.0 reads it
  * @param facesNetwork whether one of its ports for clients does not listen only on loopback
  */
 public record MemberReport(
@@ -60,7 +59,6 @@ public record MemberReport(
     @Nullable ClientLoad clients,
     SnapshotStrain strain,
     @Nullable FileShortage files,
-    long heapBytes,
     LevelSupport levelSupport,
     boolean facesNetwork) {
   private static final int INITIAL_BYTES = 256;
@@ -158,7 +156,6 @@ public record MemberReport(
         clients,
         SnapshotStrain.of(parts),
         host.files(),
-        host.heapBytes().getAsLong(),
         host.levelSupport().get(),
         facesNetwork);
   }
@@ -207,7 +204,8 @@ public record MemberReport(
     if (files != null) {
       files.write(out);
     }
-    levelSupport.write(out.varint(heapBytes));
+    out.varint(0); // reserved
+    levelSupport.write(out);
     return out.bool(facesNetwork).toBytes();
   }
 
@@ -234,9 +232,15 @@ public record MemberReport(
         in.remaining() > 0 && in.bool() ? ClientLoad.read(in) : null,
         in.remaining() > 0 ? SnapshotStrain.ofCode(in.u8()) : SnapshotStrain.NONE,
         in.remaining() > 0 && in.bool() ? FileShortage.read(in) : null,
-        in.remaining() > 0 ? in.varint() : 0,
-        in.remaining() > 0 ? LevelSupport.read(in) : LevelSupport.FRESH,
+        levelSupport(in),
         in.remaining() > 0 && in.bool());
+  }
+
+  private static LevelSupport levelSupport(ByteReader in) {
+    if (in.remaining() > 0) {
+      in.varint(); // reserved
+    }
+    return in.remaining() > 0 ? LevelSupport.read(in) : LevelSupport.FRESH;
   }
 
   private static List<PredecessorMember> predecessorMembers(ByteReader in) {

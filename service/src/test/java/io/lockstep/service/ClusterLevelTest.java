@@ -49,15 +49,6 @@ class ClusterLevelTest {
   }
 
   @Test
-  void newClusterWithAMemberOfThePreviousReleaseEnforcesPermissions() {
-    startNewCluster();
-    report(OTHER, Level.OLDEST_SERVED);
-    completeSetup();
-    assertEquals(Level.OLDEST_SERVED, node.states.view().level());
-    assertEquals(AuthMode.ENFORCE, node.states.view().access().mode());
-  }
-
-  @Test
   void userThatTheSocketCreatesDuringTheSetupDoesNotLeaveTheClusterOpen() {
     startNewCluster();
     report(OTHER, Level.NEWEST);
@@ -96,11 +87,12 @@ class ClusterLevelTest {
   }
 
   @Test
-  void newClusterWithAMemberOfThePreviousReleaseGetsItsLevel() {
+  void newClusterWithAMemberOfThePreviousReleaseGetsItsLevelAndTheInitialMode() {
     startNewCluster();
     report(OTHER, Level.OLDEST_SERVED);
-    node.time.advance(100);
-    assertEquals(new Command.RaiseLevel(Level.OLDEST_SERVED), node.proposed.getFirst().command());
+    completeSetup();
+    assertEquals(Level.OLDEST_SERVED, node.states.view().level());
+    assertEquals(AuthMode.TRUST_LOOPBACK, node.states.view().access().mode());
   }
 
   @Test

@@ -180,15 +180,7 @@ final class CoordinatorFixture {
                 List::of,
                 () -> null,
                 new HostInfo(
-                    "",
-                    "",
-                    () -> -1,
-                    () -> null,
-                    "",
-                    ClientPorts.NONE,
-                    null,
-                    () -> 100,
-                    () -> levelSupport),
+                    "", "", () -> -1, () -> null, "", ClientPorts.NONE, null, () -> levelSupport),
                 new IdRules()),
             options);
   }
@@ -340,7 +332,6 @@ final class CoordinatorFixture {
             null,
             SnapshotStrain.NONE,
             null,
-            0,
             support,
             /* facesNetwork= */ false);
     arrive(from, new ServiceMessage.Report(1, 0, report));

@@ -59,7 +59,6 @@ class LeaderPlacementTest {
             null,
             strain,
             null,
-            0,
             LevelSupport.FRESH,
             /* facesNetwork= */ false),
         age,

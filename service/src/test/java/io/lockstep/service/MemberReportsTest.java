@@ -76,7 +76,6 @@ class MemberReportsTest {
         null,
         SnapshotStrain.NONE,
         null,
-        0,
         LevelSupport.FRESH,
         /* facesNetwork= */ false);
   }
@@ -125,7 +124,6 @@ class MemberReportsTest {
         new ClientLoad(300, 2, 1),
         SnapshotStrain.LOADING,
         files,
-        0,
         LevelSupport.FRESH,
         /* facesNetwork= */ false);
   }

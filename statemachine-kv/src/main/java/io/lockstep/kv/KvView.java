@@ -343,12 +343,6 @@ public final class KvView {
     return grant == null ? null : grant.lease();
   }
 
-  /** Whether more than one present holder has this token. */
-  public boolean hasSeveralHolders(LockName name, long token) {
-    Lock lock = state.locks().get(name);
-    return lock != null && lock.grants().hasSeveralWith(token);
-  }
-
   /** A lease's grant for a lock, election or semaphore; null if the lease does not hold it. */
   public @Nullable GrantView grant(LockName name, LeaseId id) {
     return lockViews().grant(name, id);

@@ -1,7 +1,5 @@
 package io.lockstep.frontend.auth;
 
-import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +18,8 @@ public record Caller(
   public static final Caller ANONYMOUS =
       new Caller(Principal.ANONYMOUS, "none", null, Long.MAX_VALUE);
 
-  /** See {@link Principal#LOOPBACK}. */
-  private static final Caller LOOPBACK =
+  /** A client without credentials at a port that has no TLS and listens only on loopback. */
+  public static final Caller LOOPBACK =
       new Caller(Principal.LOOPBACK, "none", null, Long.MAX_VALUE);
 
   /**
@@ -33,14 +31,6 @@ public record Caller(
   /** A client with a token that this node does not know. */
   public static final Caller UNKNOWN =
       refused("the token is unknown, revoked or expired: ask an administrator for a new one");
-
-  /**
-   * A client without credentials at a port that has no TLS and listens only on loopback. Members at
-   * an earlier level do not know its principal.
-   */
-  public static Caller atLoopback(KvView view) {
-    return view.level() >= Level.TENTH ? LOOPBACK : ANONYMOUS;
-  }
 
   /** A client whose token this node refuses for {@code reason}. */
   public static Caller refused(String reason) {

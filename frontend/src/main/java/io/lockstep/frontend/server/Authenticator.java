@@ -46,7 +46,7 @@ public final class Authenticator {
       return identify(otherTokens.verify(bearer));
     }
     if (exchange.serverContext().isLocal() && !isForwarded(exchange)) {
-      return Caller.atLoopback(coordinator.view());
+      return Caller.LOOPBACK;
     }
     return exchange.client() instanceof ClientIdentity.Known known && known.namesUser()
         ? Caller.of(known.toPrincipal(), "certificate")

@@ -96,14 +96,12 @@ public final class WorkerIdsResource {
 
   private void leased(Exchange exchange, AppliedResult applied, Result.Success result) {
     Result.WorkerLeased leased = Mutations.expect(Result.WorkerLeased.class, result);
-    // Below level 10, a holder has no limit, and may have used this node's time.
-    long minTimestamp = Math.max(leased.minTimestampMillis(), coordinator.wallMillis());
     JsonWriter json =
         exchange
             .json()
             .begin()
             .field("id", leased.number())
-            .field("min_timestamp_ms", minTimestamp)
+            .field("min_timestamp_ms", leased.minTimestampMillis())
             .field("lease", leased.lease().toString());
     LeaseFields.writeMaxTimestamp(json, leased.maxTimestampMillis());
     LeaseFields.write(exchange, json, leased.ttlMillis(), leased.expiresInMillis());

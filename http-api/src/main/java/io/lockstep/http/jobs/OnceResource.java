@@ -20,7 +20,6 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.JobName;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -145,12 +144,9 @@ public final class OnceResource {
     });
   }
 
-  /** Below level 10 the header has no effect, as on a member of the previous release. */
-  private long periodLength(Exchange exchange) {
+  private static long periodLength(Exchange exchange) {
     String text = exchange.single(PERIOD_LENGTH);
-    long millis =
-        text == null ? 0 : Durations.millis(PERIOD_LENGTH, text, 1_000, LENGTH_MILLIS_MAX);
-    return coordinator.view().level() < Level.TENTH ? 0 : millis;
+    return text == null ? 0 : Durations.millis(PERIOD_LENGTH, text, 1_000, LENGTH_MILLIS_MAX);
   }
 
   /** The leader sets the period of a claim with a schedule. */

@@ -2,8 +2,6 @@ package io.lockstep.http.locks;
 
 import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.frontend.request.JsonWriter;
-import io.lockstep.frontend.request.ProblemException;
-import io.lockstep.frontend.request.Problems;
 import io.lockstep.frontend.request.Query;
 import io.lockstep.frontend.request.Utf8;
 import io.lockstep.frontend.resource.AnswerTask;
@@ -11,12 +9,10 @@ import io.lockstep.frontend.resource.BodyFields;
 import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.frontend.resource.RequestKeys;
 import io.lockstep.frontend.server.Exchange;
-import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LeaseId;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.ObjectKind;
@@ -65,13 +61,11 @@ final class ForceRelease {
         .access()
         .whenAllowed(
             new AccessCheck.ForCommand(force),
-            () -> {
-              refuseSharedToken(force);
-              coordinator.submit(
-                  exchange.identity().request(key, force),
-                  exchange.deadlineNanos(0),
-                  new Reply(exchange, force));
-            });
+            () ->
+                coordinator.submit(
+                    exchange.identity().request(key, force),
+                    exchange.deadlineNanos(0),
+                    new Reply(exchange, force)));
   }
 
   private static @Nullable LeaseId leaseOf(Query query) {
@@ -81,14 +75,6 @@ final class ForceRelease {
       throw Query.bad("lease", "must be a lease id");
     }
     return lease;
-  }
-
-  /** Below level 10, the state machine would end the grants of all holders of the token. */
-  private void refuseSharedToken(LockForce force) {
-    KvView view = coordinator.view();
-    if (view.level() < Level.TENTH && view.hasSeveralHolders(force.name(), force.token())) {
-      throw new ProblemException(Problems.of(new Failure.LevelTooLow(Level.TENTH), null));
-    }
   }
 
   private static void forced(Exchange exchange, AppliedResult applied, Result.Success result) {

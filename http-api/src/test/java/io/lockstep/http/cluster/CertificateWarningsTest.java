@@ -62,7 +62,6 @@ class CertificateWarningsTest {
         null,
         SnapshotStrain.NONE,
         null,
-        0,
         LevelSupport.FRESH,
         /* facesNetwork= */ false);
   }

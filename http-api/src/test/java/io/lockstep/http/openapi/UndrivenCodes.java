@@ -71,10 +71,6 @@ final class UndrivenCodes {
               (document, operation) -> operation.id().equals("failJobStart"),
               "the table of jobs has a limit of its own"),
           new Exemption(
-              "answers-full",
-              (document, operation) -> operation.path().matches(".*:(pause|resume)"),
-              "only at level 9: ContractFullAnswersTest"),
-          new Exemption(
               "too-many-workers",
               (document, operation) -> true,
               "1,000 workers: LargestRequestsIT"),

@@ -1,6 +1,5 @@
 package io.lockstep.ops.cli;
 
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.snapshot.EpochOffset;
 import io.lockstep.ops.config.DataFolder;
 import io.lockstep.ops.config.HeapAdvice;
@@ -76,9 +75,6 @@ final class NewClusterOptions {
                 + " give --above with the greatest revision of this cluster");
       }
       made.printSequences(out);
-      if (origin.state().level() < Level.TENTH) {
-        out.println("the data is from an earlier version: 'id set' needs 'lockstep upgrade' first");
-      }
       owner.assign(out);
       HeapAdvice.forNode(origin.state().usedBytes(), origin.state().limits().quotaBytes())
           .ifPresent(out::println);

@@ -73,7 +73,6 @@ final class HostMonitor {
         zone,
         ports,
         files,
-        Runtime.getRuntime()::maxMemory,
         levelSupport);
   }
 }

@@ -138,10 +138,6 @@ public final class SimNode<R> {
       VirtualLoop snapshots,
       VirtualLoop service) {}
 
-  public boolean hasSmallHeap() {
-    return hasSmallHeap;
-  }
-
   public NodeId id() {
     return id;
   }

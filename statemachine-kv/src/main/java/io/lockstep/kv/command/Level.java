@@ -74,7 +74,7 @@ public final class Level {
    * The lowest level at which a node serves clients: that of the previous release. The leader
    * raises older data to this level first, so only the state machine knows the levels below it.
    */
-  public static final int OLDEST_SERVED = NINTH;
+  public static final int OLDEST_SERVED = TENTH;
 
   private Level() {}
 

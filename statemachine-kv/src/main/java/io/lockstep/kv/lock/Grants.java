@@ -92,12 +92,6 @@ public final class Grants {
     return first == null || first.token() != token ? null : byTicket.require(first.ticket());
   }
 
-  public boolean hasSeveralWith(long token) {
-    return byToken.rank(new TokenKey(token + 1, FIRST_TICKET))
-            - byToken.rank(new TokenKey(token, FIRST_TICKET))
-        > 1;
-  }
-
   /** All grants with this token, in the order of their tickets. */
   public List<Grant> allByToken(long token) {
     List<Grant> all = new ArrayList<>();

@@ -46,7 +46,7 @@ public final class ClientUser {
   }
 
   public Caller caller() {
-    return isLocal && !isLoggedIn ? Caller.atLoopback(port.coordinator.view()) : caller;
+    return isLocal && !isLoggedIn ? Caller.LOOPBACK : caller;
   }
 
   /** The mode that applies to this client: off, observe or enforce. */

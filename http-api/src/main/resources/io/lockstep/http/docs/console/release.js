@@ -104,8 +104,7 @@ export function Release({ view, name, holder }) {
   const reason = fromText(text.trim());
   const { on, held } = KINDS[view];
   const preview = usePreview(() => readRelease(view, name, holder));
-  // A lease needs level 10, so the request names it only if another holder may have the token.
-  const selection = { force: true, token: holder.token, lease: preview.data?.mayShareToken ? holder.lease : undefined };
+  const selection = { force: true, token: holder.token, lease: holder.lease };
   return html`
     <${Confirm} title="Release ${label(name)} by force?" verb="Release by force" danger preview=${preview} ready=${reason !== ""}
       line=${command(`${view} release`, [name], { ...selection, reason: reason || "REASON" })}

@@ -30,11 +30,7 @@ export function Resize({ name, group: opened }) {
   const valid = wanted >= 1 && wanted <= COUNT_MAX;
   const changes = wanted !== group.count || (keepsTasks && group.isResizing);
   const shrinks = valid && wanted < group.count;
-  function run(send) {
-    const resize = (condition) => send("POST", `${groupUrl(name)}:resize`, { count: wanted, keep_tasks: keepsTasks, if_count: condition });
-    // Below level 10, only the check of the preview protects the resize.
-    return resize(group.count).catch((problem) => (problem.body.code === "level-too-low" && keepsTasks ? resize() : Promise.reject(problem)));
-  }
+  const run = (send) => send("POST", `${groupUrl(name)}:resize`, { count: wanted, keep_tasks: keepsTasks, if_count: group.count });
   return html`
     <${Confirm} title="Resize ${label(name)}?" verb="Resize" danger=${shrinks} preview=${preview} ready=${valid && changes} run=${run}
       line=${command("shards resize", [name, valid ? String(wanted) : "COUNT"], { "keep-tasks": keepsTasks })} done="${label(name)} has ${count(wanted, "shard")}."
