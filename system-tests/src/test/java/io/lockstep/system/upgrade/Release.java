@@ -29,7 +29,8 @@ public enum Release implements Launcher.Version {
   SIXTH(Level.SIXTH, "8aa4a68a"),
   SEVENTH(Level.SEVENTH, "eb28f70a"),
   EIGHTH(Level.EIGHTH, "c08af5f2"),
-  NINTH(Level.NINTH, "6e693671");
+  NINTH(Level.NINTH, "6e693671"),
+  TENTH(Level.TENTH, "6c598628");
 
   public static final Release LAST = values()[values().length - 1];
 
