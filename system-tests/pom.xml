@@ -136,7 +136,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>
-      <version>${shedlock.version}</version>
+      <version>${shedlock-spring.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -205,6 +205,29 @@
               <outputFile>${project.build.directory}/test.classpath</outputFile>
             </configuration>
           </execution>
+          <!-- For JavaClientsIT. -->
+          <execution>
+            <id>older-zookeeper-client</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper</artifactId>
+                  <version>${older-zookeeper.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper-jute</artifactId>
+                  <version>${older-zookeeper.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/zookeeper-${older-zookeeper.version}</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -225,6 +248,8 @@
             <lockstep.version>${project.version}</lockstep.version>
             <flink.version>${flink.version}</flink.version>
             <spark.version>${spark.version}</spark.version>
+            <tests.zookeeper.version>${zookeeper.version}</tests.zookeeper.version>
+            <tests.older-zookeeper.version>${older-zookeeper.version}</tests.older-zookeeper.version>
             <lockstep.mavenRepository>${settings.localRepository}</lockstep.mavenRepository>
             <lockstep.mavenHome>${maven.home}</lockstep.mavenHome>
             <lockstep.mavenJavaHome>${java.home}</lockstep.mavenJavaHome>

@@ -26,7 +26,6 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
-      <version>${shedlock.version}</version>
     </dependency>
   </dependencies>
 </project>

@@ -53,7 +53,6 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
-      <version>${shedlock.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -139,16 +139,20 @@ class SaslIT {
   void passwordProvesOnlyItsOwnUserAndAWrongOneEndsTheConnection() throws Exception {
     for (int port : List.of(realDigest.port, port(0))) {
       try (RawSession owner = RawSession.open(port);
-          RawSession other = RawSession.open(port);
           RawSession wrong = RawSession.open(port)) {
         assertEquals(Code.OK, SaslSteps.digest(owner, "kafka", "k"));
         assertEquals(
             List.of("sasl:kafka"), SaslSteps.createOwn(owner, "/digest", CreateMode.PERSISTENT));
-        assertEquals(Code.OK, SaslSteps.digest(other, "boss", "b", "kafka"));
-        assertEquals(Code.NOAUTH, other.call(Request.getData("/digest", false)).error());
         assertEquals(Code.AUTHFAILED, SaslSteps.digest(wrong, "kafka", "b"));
         assertEquals(Optional.empty(), wrong.receiveUnlessClosed());
       }
+    }
+    // ZooKeeper refuses the authorization id of another user, and Lockstep ignores it.
+    try (RawSession atZooKeeper = RawSession.open(realDigest.port);
+        RawSession atLockstep = RawSession.open(port(0))) {
+      assertEquals(Code.AUTHFAILED, SaslSteps.digest(atZooKeeper, "boss", "b", "kafka"));
+      assertEquals(Code.OK, SaslSteps.digest(atLockstep, "boss", "b", "kafka"));
+      assertEquals(Code.NOAUTH, atLockstep.call(Request.getData("/digest", false)).error());
     }
   }
 

@@ -37,13 +37,12 @@ final class ZooKeeperProcess implements AutoCloseable {
 
   /** Starts a JVM with the class path of the tests. */
   static Program java(Path folder, List<String> arguments) throws IOException {
+    return java(folder, System.getProperty("java.class.path"), arguments);
+  }
+
+  static Program java(Path folder, String classPath, List<String> arguments) throws IOException {
     List<String> all =
-        new ArrayList<>(
-            List.of(
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path")));
+        new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath));
     all.addAll(arguments);
     return new Program(folder, Path.of(System.getProperty("java.home"), "bin", "java"), all);
   }
