@@ -13,7 +13,7 @@
 
   <artifactId>lockstep-flink</artifactId>
   <name>Lockstep for Flink</name>
-  <description>High availability services for Apache Flink 2.3.</description>
+  <description>High availability services for Apache Flink 2.3 and newer.</description>
 
   <properties>
     <module.name>io.lockstep.flink</module.name>

@@ -19,11 +19,11 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs standalone clusters of Flink with CountingJob of the module {@code clients/flink}. */
 @Isolated("Flink fills both processors")
@@ -79,9 +79,13 @@ class FlinkIT {
   private Installation flink;
   private String job;
 
-  @BeforeEach
-  void install() throws Exception {
-    flink = new Installation("flink", home);
+  /** The oldest Flink that the adapter accepts, and the one against which it is compiled. */
+  static List<String> versions() {
+    return List.of("2.3.0", System.getProperty("flink.version"));
+  }
+
+  private void install(String version) throws Exception {
+    flink = new Installation("flink", version, home);
     Files.writeString(
         home.resolve("config.yaml"),
         CONFIGURATION.replace("ENDPOINTS", flink.endpoints()).replace("HOME", home.toString()));
@@ -94,9 +98,11 @@ class FlinkIT {
     }
   }
 
-  @Test
-  void jobCountsExactlyAcrossAKillAPauseAForcedReleaseAndTheLossOfLockstepsLeader()
+  @ParameterizedTest
+  @MethodSource("versions")
+  void jobCountsExactlyAcrossAKillAPauseAForcedReleaseAndTheLossOfLockstepsLeader(String version)
       throws Exception {
+    install(version);
     Program first = startJobManager();
     start(TASK_MANAGER);
     flink.awaitLeader(first);
@@ -133,8 +139,11 @@ class FlinkIT {
     assertEquals(Optional.empty(), flink.leader());
   }
 
-  @Test
-  void applicationRunsOnceAcrossAKillAndItsLastJobManagerDeletesTheKeys() throws Exception {
+  @ParameterizedTest
+  @MethodSource("versions")
+  void applicationRunsOnceAcrossAKillAndItsLastJobManagerDeletesTheKeys(String version)
+      throws Exception {
+    install(version);
     Program first = startApplication();
     start(TASK_MANAGER);
     flink.awaitLeader(first);
@@ -142,6 +151,8 @@ class FlinkIT {
     first.awaitWhileAlive("job", () -> first.output().endsWith("\n"));
     job = first.output().strip();
     first.awaitWhileAlive("checkpoints", () -> count("completed") >= 3);
+    assertEquals(
+        version, Installation.page(restAddress().orElseThrow() + "/config").text("flink-version"));
     flink.awaitStandby(second);
     Program third = startApplication();
 

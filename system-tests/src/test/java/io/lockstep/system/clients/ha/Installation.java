@@ -50,12 +50,12 @@ final class Installation implements AutoCloseable {
   private final Path java = Program.java17();
   private final List<Program> programs = new ArrayList<>();
 
-  Installation(String system, Path home) throws IOException, InterruptedException {
+  Installation(String system, String version, Path home) throws IOException, InterruptedException {
     this.system = system;
     this.home = home;
     prefix = system + "/shop/";
     classes = TOP.resolve("clients/" + system + "/target/test-classes");
-    linkJars();
+    linkJars(version);
     cluster = ClientCluster.startClosed(home, 3);
     admin =
         Lockstep.builder()
@@ -68,7 +68,7 @@ final class Installation implements AutoCloseable {
     createUser();
   }
 
-  private void linkJars() throws IOException, InterruptedException {
+  private void linkJars(String version) throws IOException, InterruptedException {
     List<String> maven =
         List.of(
             System.getProperty("lockstep.mavenHome") + "/bin/mvn",
@@ -76,7 +76,7 @@ final class Installation implements AutoCloseable {
             "-q",
             "--file=" + TOP.resolve("system-tests/src/test/resources/" + system + "/pom.xml"),
             "-Dmaven.repo.local=" + System.getProperty("lockstep.mavenRepository"),
-            "-Dsystem.version=" + System.getProperty(system + ".version"),
+            "-Dsystem.version=" + version,
             "-Dmdep.outputFile=" + home.resolve("classpath"),
             "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath");
     assertEquals(

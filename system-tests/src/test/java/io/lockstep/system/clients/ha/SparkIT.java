@@ -68,7 +68,7 @@ class SparkIT {
 
   @BeforeEach
   void install() throws Exception {
-    spark = new Installation("spark", home);
+    spark = new Installation("spark", System.getProperty("spark.version"), home);
     Files.writeString(
         Files.createDirectory(home.resolve("conf")).resolve("spark-defaults.conf"),
         CONFIGURATION.replace("ENDPOINTS", spark.endpoints()).replace("HOME", home.toString()));
