@@ -14,7 +14,7 @@ class KeyValue:
         key: bytes that are not UTF-8 appear as surrogate escapes, as in file names. Every method
             accepts such a key, and `key.encode(errors="surrogateescape")` returns its bytes.
         version: the number of writes since the creation of the key.
-        time: the time of the last put, by the leader's clock. Old data can have None.
+        time: the time of the last put, by the cluster's clock. Old data can have None.
         author: the user who made the change; None if the cluster made it, as at an expiry.
     """
 

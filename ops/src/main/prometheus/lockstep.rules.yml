@@ -89,6 +89,15 @@ groups:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook: docs/how-to/respond-to-alerts.md#lockstepcertificateexpiressoon
 
+      - alert: LockstepClockDiffers
+        expr: abs(lockstep_clock_skew_seconds) > 2
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the cluster's clock by {{ $value | humanizeDuration }}"
+          runbook: docs/how-to/respond-to-alerts.md#lockstepclockdiffers
+
       - alert: LockstepSlowDisk
         expr: rate(lockstep_log_force_seconds_sum[5m]) > 0.05 * rate(lockstep_log_force_seconds_count[5m])
         for: 10m

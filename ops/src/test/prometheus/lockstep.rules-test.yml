@@ -24,6 +24,7 @@ tests:
       - { series: 'lockstep_state_bytes{job="b", instance="without-quota"}', values: '50x60' }
       - { series: 'lockstep_state_quota_bytes{job="b", instance="without-quota"}', values: '0x60' }
       - { series: 'lockstep_certificate_expires_seconds{job="a", instance="n1"}', values: '5000000-30x60' }
+      - { series: 'lockstep_clock_skew_seconds{job="a", instance="n1"}', values: '0 1.5x59' }
       - { series: 'lockstep_log_force_seconds_sum{job="a", instance="n1"}', values: '0+1x60' }
       - { series: 'lockstep_log_force_seconds_count{job="a", instance="n1"}', values: '0+1000x60' }
       - { series: 'lockstep_writes_held_seconds_total{job="a", instance="n1"}', values: '0+0.25x60' }
@@ -60,6 +61,9 @@ tests:
       - { series: 'lockstep_state_bytes{job="a", instance="n1"}', values: '81x60' }
       - { series: 'lockstep_state_quota_bytes{job="a", instance="n1"}', values: '100x60' }
       - { series: 'lockstep_certificate_expires_seconds{job="a", instance="n1"}', values: '86400x60' }
+      - { series: 'lockstep_clock_skew_seconds{job="a", instance="n1"}', values: '0x60' }
+      - { series: 'lockstep_clock_skew_seconds{job="a", instance="n2"}', values: '7200x60' }
+      - { series: 'lockstep_clock_skew_seconds{job="a", instance="n3"}', values: '-3x60' }
       - { series: 'lockstep_log_force_seconds_sum{job="a", instance="n1"}', values: '0+10x60' }
       - { series: 'lockstep_log_force_seconds_count{job="a", instance="n1"}', values: '0+100x60' }
       - { series: 'lockstep_writes_held_seconds_total{job="a", instance="n1"}', values: '0+1x60' }
@@ -90,6 +94,8 @@ tests:
           - { labels: '{alertname="LockstepOpenFilesNearLimit", job="a", instance="n2", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepQuotaNearlyReached", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepCertificateExpiresSoon", job="a", instance="n1", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepClockDiffers", job="a", instance="n2", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepClockDiffers", job="a", instance="n3", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepSlowDisk", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepWritesHeldBack", job="a", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepStateDiverged", job="a", instance="n1", severity="critical"}', value: 1 }

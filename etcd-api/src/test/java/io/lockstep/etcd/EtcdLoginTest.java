@@ -1,13 +1,10 @@
 package io.lockstep.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.frontend.auth.BearerToken;
-import io.lockstep.frontend.auth.Caller;
-import io.lockstep.frontend.auth.Permissions;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -212,21 +209,16 @@ class EtcdLoginTest {
     assertEquals(401, http.post("/v3/kv/put", KEY, client).status());
   }
 
-  /** Another node, whose clocks are behind, would accept the token while the state has it. */
   @Test
-  void tokenThatOnlyTheClockOfANodeRefusesLeavesTheState() throws Exception {
+  void tokenThatANodeHasRefusedStaysExpiredWhenTheTimeIsSetBack() throws Exception {
     String client = loginToken("old", 2 * HOUR_MILLIS);
-    Runnable resume = node.pauseApplying();
     node.wallMillis = System.currentTimeMillis() + 3 * HOUR_MILLIS;
-    Permissions permissions = new Permissions(node.coordinator);
-    Caller caller = Caller.of(new Principal("app", "old"), "token");
-    assertFalse(permissions.isKnown(() -> caller, node.coordinator.view()));
-    node.wallMillis = 0;
-    assertFalse(permissions.isKnown(() -> caller, node.coordinator.view()));
-    resume.run();
+    assertEquals(401, http.post("/v3/kv/range", KEY, client).status());
+    String principal = new Principal("app", "old").text();
     Waiting.until(
-        "the state refuses it",
-        () -> !node.coordinator.view().authorization(caller.principal().text()).isKnown());
+        "the idle leader records the time",
+        () -> !node.coordinator.view().authorization(principal).isKnown());
+    node.wallMillis = 0;
     assertEquals(401, http.post("/v3/kv/range", KEY, client).status());
   }
 

@@ -13,6 +13,8 @@ import io.lockstep.raft.sim.Simulation;
 import io.lockstep.service.RequestRefusal;
 import io.lockstep.service.SubmissionResult;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.LongUnaryOperator;
 
 /** The real service on a {@link ScriptedCluster}. Its clients have fast, reliable links. */
 public final class ScriptedSystem {
@@ -33,10 +35,18 @@ public final class ScriptedSystem {
   }
 
   ScriptedSystem(RunSettings settings) {
+    this(settings, _ -> WorldClock.of(settings)::millis);
+  }
+
+  /** Starts the nodes, each with the wall clock that {@code wallClocks} has for its index. */
+  ScriptedSystem(RunSettings settings, IntFunction<LongUnaryOperator> wallClocks) {
     Witness witness = new Witness(new SafetyRules());
     script =
         new ScriptedCluster<>(
-            settings, node -> new SystemService(node, null, settings, witness, ""));
+            settings,
+            node ->
+                new SystemService(
+                    node, null, settings, witness, "", wallClocks.apply(node.index())));
     cluster = script.cluster();
     simulation = cluster.simulation();
     observed = new SimulatedSystem(cluster, witness);

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,7 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
   private final SafetyRules rules;
   private final @Nullable SystemBug bug;
   private final CoordinatorOptions options;
-  private final WorldClock world;
+  private final LongUnaryOperator wallClock;
   private final HostInfo host;
   private int publishes;
   private @Nullable WatchHub hub;
@@ -67,6 +68,21 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
       RunSettings settings,
       Witness witness,
       String zone) {
+    this(node, bug, settings, witness, zone, WorldClock.of(settings)::millis);
+  }
+
+  /**
+   * Creates the service of a machine with a clock of its own.
+   *
+   * @param wallClock returns the milliseconds that the machine shows at a moment of true time
+   */
+  SystemService(
+      SimNode<AppliedResult> node,
+      @Nullable SystemBug bug,
+      RunSettings settings,
+      Witness witness,
+      String zone,
+      LongUnaryOperator wallClock) {
     host =
         new HostInfo(
             "", "", () -> -1, () -> null, zone, ClientPorts.NONE, null, () -> LevelSupport.FRESH);
@@ -75,7 +91,7 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
     rules = SystemBug.rules(bug);
     options = settings.plan().has(Fault.OVERLOAD) ? SMALL_QUEUES : CoordinatorOptions.DEFAULT;
     this.node = node;
-    world = WorldClock.of(settings);
+    this.wallClock = wallClock;
     this.witness = witness;
     nonces = Chance.of(seed, node.id() + "/nonces/" + node.lives());
     machine = new KvStateMachine(this::published, rules);
@@ -148,7 +164,7 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
                 service,
                 node.clock(),
                 nonces::nextLong,
-                () -> world.millis(node.clock().trueTimeOf(node.clock().nanoTime())),
+                () -> wallClock.applyAsLong(node.clock().trueTimeOf(node.clock().nanoTime())),
                 QUOTA_BYTES,
                 AuthMode.OFF,
                 List::of,

@@ -24,6 +24,7 @@ import io.lockstep.raft.node.AppliedSnapshot;
 import io.lockstep.raft.node.ChangeCompletion;
 import io.lockstep.raft.node.NodeClock;
 import io.lockstep.raft.spi.LogStore.Room;
+import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -60,6 +61,7 @@ public final class Coordinator {
   private final MembershipRequests membership;
   private final MemberReports memberReports;
   private final MemoryPressure pressure;
+  private final WallClock time;
   private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   /** Whether the state has reached a level at which this node serves clients. */
@@ -70,16 +72,20 @@ public final class Coordinator {
     admission = new Admission(options.outstandingMax(), options.outstandingBytesMax());
     Sweeper sweeper = new Sweeper(parts.service(), parts.clock(), options.sweepMillis());
     forwards = new PendingForwards(parts.transport(), parts.startNumber(), parts.clock()::nanoTime);
-    RenewalBatcher renewals = new RenewalBatcher(parts, options, SERVICE_PRINCIPAL);
+    memberReports = new MemberReports(parts);
+    time = new WallClock(parts, memberReports);
+    LevelGate gate = new LevelGate(parts, time);
+    RenewalBatcher renewals = new RenewalBatcher(parts, options, gate, SERVICE_PRINCIPAL);
     reads = new LinearizableReads(parts, sweeper, options);
     accessAnswers = new AccessAnswers(parts.views(), reads);
-    IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
+    IdAllocator ids = new IdAllocator(parts, gate, time, reads, SERVICE_PRINCIPAL);
     revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
-    HandOverCoalescer handOvers = new HandOverCoalescer(parts, revisionWaits, this::confirmEarly);
-    memberReports = new MemberReports(parts);
+    HandOverCoalescer handOvers =
+        new HandOverCoalescer(parts, gate, revisionWaits, this::confirmEarly);
     pressure = new MemoryPressure(parts, memberReports);
     router =
-        new ProposalRouter(parts, admission, pressure, sweeper, renewals, ids, handOvers, forwards);
+        new ProposalRouter(
+            parts, gate, admission, pressure, sweeper, renewals, ids, handOvers, forwards);
     forwardedProposals = new ForwardedProposals(parts, admission, pressure, router, sweeper);
     latchWaits = new LatchWaits(parts.service(), parts.views(), sweeper, options);
     lockWaits = new LockWaits(parts, options, router, sweeper, SERVICE_PRINCIPAL);
@@ -97,11 +103,13 @@ public final class Coordinator {
             disconnectReports,
             memberReports,
             pressure,
+            time,
             SERVICE_PRINCIPAL);
   }
 
   /** Starts the periodic work. Called once. */
   public void start() {
+    parts.service().execute(time::run);
     housekeeping.scheduleNextRun();
   }
 
@@ -178,7 +186,7 @@ public final class Coordinator {
     } else if (!mayServe()) {
       callback.refused(RequestRefusal.DIVERGED);
     } else {
-      reads.read(deadlineNanos, callback);
+      reads.read(deadlineNanos, time.delayUntilKnown(deadlineNanos, callback));
     }
   }
 
@@ -258,9 +266,19 @@ public final class Coordinator {
     return parts.clock();
   }
 
-  /** The wall clock, in milliseconds since 1970. */
+  /** The cluster's wall time, in milliseconds since 1970: see {@link WallClock}. */
   public long wallMillis() {
-    return WallClock.millis(parts.wallMillis());
+    return time.millis();
+  }
+
+  /** By how much this node's wall clock is ahead of the cluster's time; negative if behind. */
+  public long clockSkewMillis() {
+    return time.skewMillis(parts.self());
+  }
+
+  /** A warning for each member whose wall clock differs from the cluster's time. */
+  public List<String> clockWarnings() {
+    return housekeeping.wrongClocks().warnings();
   }
 
   /** A random number for an id that the service creates. */
@@ -397,6 +415,8 @@ public final class Coordinator {
       case ServiceMessage.ChangeAnswered answered -> membership.changeAnswered(from, answered);
       case ServiceMessage.RequestTransfer request -> parts.raft().transferLeadership(request.to());
       case ServiceMessage.Report report -> memberReports.arrived(from, report.report());
+      case ServiceMessage.ClockQuery query -> time.queried(from, query);
+      case ServiceMessage.ClockAnswer answer -> time.answered(from, answer);
     }
   }
 

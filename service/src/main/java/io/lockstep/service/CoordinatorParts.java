@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param service the service loop: runs timers, waits and other work outside the common request
  *     path
  * @param nonces random numbers that cannot be predicted; callable from any thread
- * @param wallMillis a wall clock, for time stamps; it may jump forwards and backwards
+ * @param wallMillis the wall clock of this machine; it may jump forwards and backwards
  * @param quotaBytes the quota of a new cluster
  * @param initialAuthMode the mode of permissions of a new cluster
  * @param contacts the storage ids and addresses of the members, as far as this node knows them. The

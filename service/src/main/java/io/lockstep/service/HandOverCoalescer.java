@@ -40,10 +40,13 @@ final class HandOverCoalescer {
    *     any thread
    */
   HandOverCoalescer(
-      CoordinatorParts parts, RevisionWaits revisions, Consumer<Waiter> confirmLocally) {
+      CoordinatorParts parts,
+      LevelGate gate,
+      RevisionWaits revisions,
+      Consumer<Waiter> confirmLocally) {
     this.revisions = revisions;
     this.parts = parts;
-    this.gate = new LevelGate(parts);
+    this.gate = gate;
     this.confirmLocally = confirmLocally;
   }
 

@@ -51,6 +51,8 @@ final class Housekeeping {
   private final MemberLevels levels;
   private final LevelUpgrade upgrade;
   private final MemoryPressure pressure;
+  private final WallClock time;
+  private final WrongClocks wrongClocks;
   private final LeaderHealth health;
   private final CompactionSchedule compactions;
   private final LeaderPlacement placement;
@@ -72,6 +74,7 @@ final class Housekeeping {
       DisconnectReports disconnectReports,
       MemberReports memberReports,
       MemoryPressure pressure,
+      WallClock time,
       String principal) {
     this.parts = parts;
     this.options = options;
@@ -83,6 +86,8 @@ final class Housekeeping {
     this.levels = new MemberLevels(parts, memberReports);
     this.upgrade = new LevelUpgrade(levels);
     this.pressure = pressure;
+    this.time = time;
+    this.wrongClocks = new WrongClocks(parts, time);
     this.health = new LeaderHealth(parts, memberReports);
     this.announcer = new MemberAnnouncer(parts, router, membership, principal);
     this.leaderContact = new LeaderContact(parts);
@@ -100,6 +105,10 @@ final class Housekeeping {
 
   MemberLevels levels() {
     return levels;
+  }
+
+  WrongClocks wrongClocks() {
+    return wrongClocks;
   }
 
   /** See {@link LeaderContact#isLost}. */
@@ -145,6 +154,7 @@ final class Housekeeping {
     disconnectReports.submitDue(now);
     memberReports.sendDue(status, now);
     pressure.check(now);
+    wrongClocks.logChanges();
     health.check(status, now);
     limitWaitForSetup(status, now);
     KvView view = parts.views().get();
@@ -182,7 +192,7 @@ final class Housekeeping {
       due = compactions.due(view, now);
     }
     if (due == null && isRevisionClockBehind(view)) {
-      // This compaction removes nothing. Like every command, it carries the wall clock.
+      // This compaction removes nothing. Like every command, it carries the wall time.
       due = new Command.Compact(view.compactedRevision());
     }
     if (due != null) {
@@ -201,7 +211,7 @@ final class Housekeeping {
     return (view.metrics().nextDueMillis() != Long.MAX_VALUE
             || view.access().mayHaveExpiryAfter(now))
         && parts.raft().status().lastLog().index() == view.appliedIndex()
-        && clock.lagMillis(WallClock.millis(parts.wallMillis()), now) > CLOCK_LAG_MILLIS_MAX;
+        && clock.lagMillis(time.millis(), now) > CLOCK_LAG_MILLIS_MAX;
   }
 
   /**

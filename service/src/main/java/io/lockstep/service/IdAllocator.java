@@ -62,6 +62,7 @@ final class IdAllocator {
 
   private final CoordinatorParts parts;
   private final LevelGate gate;
+  private final WallClock time;
   private final LinearizableReads reads;
   private final String principal;
   private final ConcurrentLinkedQueue<IdRequest> arrived = new ConcurrentLinkedQueue<>();
@@ -82,9 +83,15 @@ final class IdAllocator {
    */
   private record Allocation(IdRequest request, IdsTaken ids, long since) {}
 
-  IdAllocator(CoordinatorParts parts, LinearizableReads reads, String principal) {
+  IdAllocator(
+      CoordinatorParts parts,
+      LevelGate gate,
+      WallClock time,
+      LinearizableReads reads,
+      String principal) {
     this.parts = parts;
-    this.gate = new LevelGate(parts);
+    this.gate = gate;
+    this.time = time;
     this.reads = reads;
     this.principal = principal;
   }
@@ -120,8 +127,7 @@ final class IdAllocator {
 
   /** Serves waiting requests in their order, until the block must be extended. */
   private void serveWaiting(Bytes name, IdBlock block) {
-    long wallMillis = WallClock.millis(parts.wallMillis());
-    long stampMin = wallMillis << Sequence.STAMP_COUNT_BITS;
+    long stampMin = time.millis() << Sequence.STAMP_COUNT_BITS;
     while (!block.reserving && !block.waiting().isEmpty()) {
       IdRequest next = block.waiting().peek();
       if (block.suffices(next.take(), stampMin)) {

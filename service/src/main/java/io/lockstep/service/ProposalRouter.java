@@ -36,6 +36,7 @@ final class ProposalRouter {
 
   ProposalRouter(
       CoordinatorParts parts,
+      LevelGate gate,
       Admission admission,
       MemoryPressure pressure,
       Sweeper sweeper,
@@ -45,7 +46,7 @@ final class ProposalRouter {
       PendingForwards forwards) {
     this.parts = parts;
     raft = parts.raft();
-    this.gate = new LevelGate(parts);
+    this.gate = gate;
     this.admission = admission;
     this.pressure = pressure;
     this.sweeper = sweeper;

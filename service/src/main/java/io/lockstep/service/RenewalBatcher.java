@@ -64,9 +64,10 @@ final class RenewalBatcher {
   /** Increases with each flush, so that the timer of an earlier batch has no effect. */
   private long batchNumber;
 
-  RenewalBatcher(CoordinatorParts parts, CoordinatorOptions options, String principal) {
+  RenewalBatcher(
+      CoordinatorParts parts, CoordinatorOptions options, LevelGate gate, String principal) {
     this.raft = parts.raft();
-    this.gate = new LevelGate(parts);
+    this.gate = gate;
     this.views = parts.views();
     this.service = parts.service();
     this.clock = parts.clock();

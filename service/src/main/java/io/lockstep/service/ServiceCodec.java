@@ -1,6 +1,7 @@
 package io.lockstep.service;
 
 import io.lockstep.kv.command.FieldCodec;
+import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.ResultCodec;
 import io.lockstep.raft.bytes.ByteReader;
@@ -30,6 +31,8 @@ final class ServiceCodec {
   private static final int REQUEST_TRANSFER = 7;
   private static final int REQUEST_CONFIRMATION = 8;
   private static final int REPORT = 9;
+  private static final int CLOCK_QUERY = 10;
+  private static final int CLOCK_ANSWER = 11;
   private static final int HEAD_BYTES = 40;
   private static final int TIMING_BYTES = 24;
   private static final int CHANGE_BYTES = 256;
@@ -76,6 +79,12 @@ final class ServiceCodec {
         Bytes encoded = report.report().encode();
         yield begin(REPORT, message, encoded.length()).bytes(encoded).toBytes();
       }
+      case ServiceMessage.ClockQuery query -> begin(CLOCK_QUERY, message, 0).toBytes();
+      case ServiceMessage.ClockAnswer answer ->
+          begin(CLOCK_ANSWER, message, 0)
+              .varint(answer.ownMillis())
+              .varint(answer.agreedMillis())
+              .toBytes();
     };
   }
 
@@ -112,10 +121,17 @@ final class ServiceCodec {
               new ServiceMessage.RequestTransfer(startNumber, id, ChangeCodec.optional(in));
           case REPORT ->
               new ServiceMessage.Report(startNumber, id, MemberReport.decode(in.bytes()));
+          case CLOCK_QUERY -> new ServiceMessage.ClockQuery(startNumber, id);
+          case CLOCK_ANSWER ->
+              new ServiceMessage.ClockAnswer(startNumber, id, wallMillis(in), wallMillis(in));
           default -> throw new Malformed("the service message has the unknown kind " + kind);
         };
     in.end();
     return message;
+  }
+
+  private static long wallMillis(ByteReader in) {
+    return FieldCodec.number(in, Request.WALL_MILLIS_MAX);
   }
 
   private static ByteWriter begin(int kind, ServiceMessage message, int bodyBytes) {

@@ -74,4 +74,20 @@ sealed interface ServiceMessage {
 
   /** The sender's report about itself. Has no answer. */
   record Report(long startNumber, long id, MemberReport report) implements ServiceMessage {}
+
+  /**
+   * Asks a member for its wall clock.
+   *
+   * @param id the sender's monotonic clock, in milliseconds
+   */
+  record ClockQuery(long startNumber, long id) implements ServiceMessage {}
+
+  /**
+   * The answer to a {@link ClockQuery}, in milliseconds since 1970.
+   *
+   * @param ownMillis the sender's wall clock
+   * @param agreedMillis the cluster's wall time; 0 if the sender does not know it
+   */
+  record ClockAnswer(long startNumber, long id, long ownMillis, long agreedMillis)
+      implements ServiceMessage {}
 }

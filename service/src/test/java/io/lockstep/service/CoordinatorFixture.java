@@ -44,6 +44,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,7 @@ final class CoordinatorFixture {
   long confirmedAtNanos = RaftStatus.NEVER;
   long confirmedClusterTimeMillis;
   private long index;
+  private final long startNanos = time.nanoTime();
   long wallMillis = 1_000_000;
   long nonces = 100;
 
@@ -162,6 +164,18 @@ final class CoordinatorFixture {
 
   CoordinatorFixture(
       CoordinatorOptions options, long quotaBytes, AuthMode initialAuthMode, SafetyRules rules) {
+    this(rules, options, quotaBytes, initialAuthMode);
+    // As the only voter, the node learns the time now. So a test can add members that are silent.
+    reportClock(OTHER, wallMillis, /* agreedMillis= */ 0);
+  }
+
+  /** A node that does not know the cluster's wall time yet. */
+  static CoordinatorFixture restarted() {
+    return new CoordinatorFixture(new SafetyRules(), CoordinatorOptions.DEFAULT, 0, AuthMode.OFF);
+  }
+
+  private CoordinatorFixture(
+      SafetyRules rules, CoordinatorOptions options, long quotaBytes, AuthMode initialAuthMode) {
     states = new KvStateMachine(this::published, rules);
     coordinator =
         new Coordinator(
@@ -183,6 +197,12 @@ final class CoordinatorFixture {
                     "", "", () -> -1, () -> null, "", ClientPorts.NONE, null, () -> levelSupport),
                 new IdRules()),
             options);
+  }
+
+  /** Delivers the answer to a query for the clock of a member, after no delay. */
+  void reportClock(NodeId from, long ownMillis, long agreedMillis) {
+    long now = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - startNanos);
+    arrive(from, new ServiceMessage.ClockAnswer(START, now, ownMillis, agreedMillis));
   }
 
   /** Replaces the state with that of a snapshot. */

@@ -132,6 +132,7 @@ class MemberReportsTest {
   void supportOfTheLevelReachesTheOtherMembers() {
     node.levelSupport = new LevelSupport(1_234, /* holdsLevel= */ true);
     node.time.advance(1_000);
+    node.sent.removeIf(one -> one.message() instanceof ServiceMessage.ClockQuery);
     ServiceMessage.Report sent = (ServiceMessage.Report) node.sent.getLast().message();
     assertEquals(node.levelSupport, sent.report().levelSupport());
   }

@@ -48,7 +48,6 @@ import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.InitialStateCursor;
-import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.Topic;
 import io.lockstep.raft.NodeId;
@@ -518,8 +517,7 @@ public final class KvView {
    * since this state. Returns the time of this state below level 3, which records no wall clock.
    */
   public long clusterTimeAt(long wallMillis) {
-    RevisionClock clock = state.log().clock();
     long now = state.clusterTimeMillis();
-    return clock.isSet() ? now + Math.max(0, wallMillis - clock.wallMillisAt(now)) : now;
+    return now + state.log().clock().stopMillis(wallMillis, now);
   }
 }

@@ -96,6 +96,36 @@ class ContractTokenExpiryTest {
   }
 
   @Test
+  void timeThatIsSetBackAndCorrectedAgesNoToken() {
+    begin(Level.ELEVENTH);
+    commandAt(START - 40 * 24 * HOUR);
+    issue("meanwhile", HOUR);
+    assertEquals(cluster.view().clusterTimeMillis(), cluster.view().clusterTimeAt(START));
+    commandAt(START);
+    assertTrue(isValid("hour"));
+    assertTrue(isValid("meanwhile"));
+    commandAt(START + 2 * HOUR);
+    assertFalse(isValid("hour"));
+  }
+
+  @Test
+  void stopInANewTermCountsAlthoughTheTimeWasSetBackBefore() {
+    begin(Level.ELEVENTH);
+    commandAt(START - 5 * HOUR);
+    cluster.term++;
+    commandAt(START - 3 * HOUR);
+    assertFalse(isValid("hour"));
+  }
+
+  @Test
+  void tenthLevelTakesACorrectionForAStop() {
+    begin(Level.TENTH);
+    commandAt(START - 2 * HOUR);
+    commandAt(START);
+    assertFalse(isValid("hour"));
+  }
+
+  @Test
   void ninthLevelCountsNoStop() {
     begin(Level.NINTH);
     commandAt(START + 2 * HOUR);

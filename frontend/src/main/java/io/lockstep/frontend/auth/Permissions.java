@@ -15,11 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Permissions {
   private final Coordinator coordinator;
-  private final TokenExpiry expiry;
 
   public Permissions(Coordinator coordinator) {
     this.coordinator = coordinator;
-    this.expiry = new TokenExpiry(coordinator);
   }
 
   /** Whether {@code check} is enforced, and the client is unknown or lacks a permission. */
@@ -62,7 +60,9 @@ public final class Permissions {
       return "the token has expired: get a new one from its issuer";
     }
     Principal principal = caller.principal();
-    return principal.token().isEmpty() || principal.isAnonymous() || expiry.isValid(view, principal)
+    return principal.token().isEmpty()
+            || principal.isAnonymous()
+            || TokenExpiry.isValid(coordinator, view, principal)
         ? null
         : Caller.UNKNOWN.tokenRefusal();
   }

@@ -23,8 +23,12 @@ public interface TokenVerifier {
    */
   record Refused(String reason) implements Verdict {}
 
-  /** Verifies a token; returns null if the text does not have the form of this issuer's tokens. */
-  @Nullable Verdict verify(String token);
+  /**
+   * Verifies a token; returns null if the text does not have the form of this issuer's tokens.
+   *
+   * @param wallMillis the cluster's wall time
+   */
+  @Nullable Verdict verify(String token, long wallMillis);
 
   /**
    * Fetches the issuer's keys again if the key of {@code token} is unknown.

@@ -43,7 +43,7 @@ public final class Authenticator {
     }
     String bearer = header == null || otherTokens == null ? null : BearerToken.textOf(header);
     if (bearer != null && otherTokens != null) {
-      return identify(otherTokens.verify(bearer));
+      return identify(otherTokens.verify(bearer, coordinator.wallMillis()));
     }
     if (exchange.serverContext().isLocal() && !isForwarded(exchange)) {
       return Caller.LOOPBACK;

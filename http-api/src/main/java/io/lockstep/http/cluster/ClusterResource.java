@@ -177,6 +177,7 @@ public final class ClusterResource {
     }
     warnings.forEach(json::value);
     new NetworkExposure(coordinator).warnings(coordinator.view()).forEach(json::value);
+    coordinator.clockWarnings().forEach(json::value);
     bottlenecks.forEach(json::value);
     CertificateWarnings.of(reports, now).forEach(json::value);
     ZoneWarnings.of(status.membership().voters(), zones, leaderZone).forEach(json::value);

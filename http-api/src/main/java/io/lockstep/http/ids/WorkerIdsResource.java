@@ -77,7 +77,7 @@ public final class WorkerIdsResource {
       json.finish();
       mutations.submit(
           exchange,
-          new Command.LeaseWorkerId(pool, bits, ttl, coordinator.nonce(), coordinator.wallMillis()),
+          new Command.LeaseWorkerId(pool, bits, ttl, coordinator.nonce(), /* wallMillis= */ 0),
           json,
           this::leased);
     });

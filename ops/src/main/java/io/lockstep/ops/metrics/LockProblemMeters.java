@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -52,9 +53,11 @@ public final class LockProblemMeters {
       NodeMetrics metrics,
       List<String> prefixes,
       Supplier<KvView> views,
-      Supplier<DeadlockSearch.Found> deadlocks) {
+      Supplier<DeadlockSearch.Found> deadlocks,
+      LongSupplier wallMillis) {
     LockProblemMeters meters = new LockProblemMeters(metrics.registry(), prefixes);
-    metrics.beforeScrape(() -> meters.update(views.get(), deadlocks.get().lasting()));
+    metrics.beforeScrape(
+        () -> meters.update(views.get(), deadlocks.get().lasting(), wallMillis.getAsLong()));
   }
 
   private Tags register(Tags tags) {
@@ -72,7 +75,7 @@ public final class LockProblemMeters {
     return tags;
   }
 
-  private void update(KvView view, List<Cycle> deadlocks) {
+  private void update(KvView view, List<Cycle> deadlocks, long wallMillis) {
     Map<Tags, Long> found = new HashMap<>();
     long now = view.knownMillis();
     deadlocks.forEach(
@@ -96,7 +99,7 @@ public final class LockProblemMeters {
             Math::max);
       }
     }
-    jobs.update(view, System.currentTimeMillis(), (tags, problem) -> count(found, tags, problem));
+    jobs.update(view, wallMillis, (tags, problem) -> count(found, tags, problem));
     values = found;
     nameCycles(deadlocks);
   }

@@ -172,11 +172,10 @@ final class JwtVerifier implements TokenVerifier {
   }
 
   @Override
-  public @Nullable Verdict verify(String token) {
+  public @Nullable Verdict verify(String token, long wallMillis) {
     Keys present = keys;
-    long now = System.currentTimeMillis();
     Verified known = present == null ? null : present.verified().get(token);
-    if (known != null && known.untilMillis() > now) {
+    if (known != null && known.untilMillis() > wallMillis) {
       return known;
     }
     JWSObject signed = parse(token);
@@ -187,7 +186,7 @@ final class JwtVerifier implements TokenVerifier {
       return new Refused(
           "this node has not read the keys of the token's issuer yet: retry, or see its log");
     }
-    Verdict verdict = verify(signed, present.published().usable(), now);
+    Verdict verdict = verify(signed, present.published().usable(), wallMillis);
     if (verdict instanceof Verified fresh) {
       if (present.verified().size() >= VERIFIED_MAX) {
         present.verified().clear();

@@ -256,6 +256,11 @@ final class NodeAssembly {
         "Nodes of a replaced cluster that still try to connect to this cluster",
         coordinator.reports()::predecessorMembers,
         List::size);
+    metrics.gauge(
+        "lockstep.clock.skew.seconds",
+        "How far this node's wall clock is ahead of the cluster's clock; negative if behind",
+        coordinator::clockSkewMillis,
+        millis -> millis / 1e3);
     metrics.counter(
         "lockstep.writes.held.seconds",
         "Time in which large writes waited for a leader that is short of memory",
@@ -275,7 +280,11 @@ final class NodeAssembly {
               return status.isLeader() && status.term() == term;
             }));
     LockProblemMeters.bind(
-        metrics, prefixes, () -> coordinator.local().view(), coordinator::deadlocks);
+        metrics,
+        prefixes,
+        () -> coordinator.local().view(),
+        coordinator::deadlocks,
+        coordinator::wallMillis);
   }
 
   private void bindNodeMeters(

@@ -35,7 +35,8 @@ class LockMetersTest {
   void bind() {
     List<String> prefixes = List.of("j", "jobs/");
     cluster.machine.setListener(new LockMeters(metrics, prefixes, term -> term == 1));
-    LockProblemMeters.bind(metrics, prefixes, cluster::view, () -> search(cluster));
+    LockProblemMeters.bind(
+        metrics, prefixes, cluster::view, () -> search(cluster), System::currentTimeMillis);
   }
 
   private double value(String name, String labels) {

@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import static java.lang.System.currentTimeMillis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -54,13 +55,14 @@ class JwtKeyFetchTest {
   void startDoesNotWaitForAStalledIssuer() throws Exception {
     issuer.stall();
     JwtVerifier verifier = JwtVerifier.open(issuer.options(), nanos::get, NO_TIMEOUT);
-    String reason = assertInstanceOf(Refused.class, verifier.verify(token)).reason();
+    String reason =
+        assertInstanceOf(Refused.class, verifier.verify(token, currentTimeMillis())).reason();
     assertTrue(reason.contains("has not read the keys"), reason);
     CompletableFuture<?> fetch = verifier.fetchMissingKey(token);
     assertFalse(fetch.isDone());
     issuer.resume();
     fetch.get();
-    assertInstanceOf(Verified.class, verifier.verify(token));
+    assertInstanceOf(Verified.class, verifier.verify(token, currentTimeMillis()));
     assertEquals(1, issuer.fetches.get(), "the request joins the fetch of the start");
   }
 
@@ -79,10 +81,13 @@ class JwtKeyFetchTest {
     JwtVerifier verifier = verifierWithKeys();
     issuer.publish("\"" + "x".repeat(5 << 20) + "\"");
     verifier.fetch().get();
-    assertInstanceOf(Verified.class, verifier.verify(token));
+    assertInstanceOf(Verified.class, verifier.verify(token, currentTimeMillis()));
     issuer.publish();
     verifier.fetch().get();
-    assertInstanceOf(Refused.class, verifier.verify(token), "the issuer has removed the key");
+    assertInstanceOf(
+        Refused.class,
+        verifier.verify(token, currentTimeMillis()),
+        "the issuer has removed the key");
   }
 
   @Test
@@ -94,7 +99,7 @@ class JwtKeyFetchTest {
     assertNull(verifier.fetchMissingKey("nonsense"));
     String rotated = next.sign(issuer.claims("\"alice\""));
     verifier.fetchMissingKey(rotated).get();
-    assertInstanceOf(Verified.class, verifier.verify(rotated));
+    assertInstanceOf(Verified.class, verifier.verify(rotated, currentTimeMillis()));
     assertEquals(1, issuer.fetches.get());
   }
 
@@ -128,6 +133,6 @@ class JwtKeyFetchTest {
     IssuerKeys keys = IssuerKeys.read(issuer.options(), NO_TIMEOUT);
     assertEquals(7, keys.skipped().size(), keys.skipped().toString());
     assertEquals(1, keys.skipped().toString().lines().count());
-    assertInstanceOf(Verified.class, verifierWithKeys().verify(token));
+    assertInstanceOf(Verified.class, verifierWithKeys().verify(token, currentTimeMillis()));
   }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import static java.lang.System.currentTimeMillis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -89,7 +90,8 @@ class JwtVerifierTest {
     JwtVerifier verifier = verifier();
     String token = signed(key, claims().build());
     for (int i = 0; i < 2; i++) {
-      Verified verified = assertInstanceOf(Verified.class, verifier.verify(token));
+      Verified verified =
+          assertInstanceOf(Verified.class, verifier.verify(token, currentTimeMillis()));
       assertEquals(POD, verified.user());
       assertTrue(verified.untilMillis() > System.currentTimeMillis());
     }
@@ -100,8 +102,11 @@ class JwtVerifierTest {
     JwtVerifier verifier = verifier();
     Date justNow = Date.from(Instant.now().minusSeconds(30));
     String token = signed(key, claims().expirationTime(justNow).build());
-    assertInstanceOf(Verified.class, verifier.verify(token));
-    assertInstanceOf(Verified.class, verifier.verify(token), "also when the verifier remembers it");
+    assertInstanceOf(Verified.class, verifier.verify(token, currentTimeMillis()));
+    assertInstanceOf(
+        Verified.class,
+        verifier.verify(token, currentTimeMillis()),
+        "also when the verifier remembers it");
   }
 
   @Test
@@ -114,8 +119,8 @@ class JwtVerifierTest {
     Date past = Date.from(Instant.now().minus(HOUR));
     assertRefused("'exp'", signed(key, claims().expirationTime(past).build()), verifier);
     assertRefused("signature", signed(newKey("first"), claims().build()), verifier);
-    assertNull(verifier.verify("a.b.c"));
-    assertNull(verifier.verify("nonsense"));
+    assertNull(verifier.verify("a.b.c", currentTimeMillis()));
+    assertNull(verifier.verify("nonsense", currentTimeMillis()));
   }
 
   /** Anyone knows the public key, so a token that uses it as a shared secret is forged. */
@@ -136,10 +141,13 @@ class JwtVerifierTest {
     assertRefused("'kid'", token, verifier);
     publish(next);
     verifier.fetch().get();
-    assertInstanceOf(Verified.class, verifier.verify(token));
+    assertInstanceOf(Verified.class, verifier.verify(token, currentTimeMillis()));
     Files.writeString(file, "damaged");
     verifier.fetch().get();
-    assertInstanceOf(Verified.class, verifier.verify(token), "the present keys stay in use");
+    assertInstanceOf(
+        Verified.class,
+        verifier.verify(token, currentTimeMillis()),
+        "the present keys stay in use");
   }
 
   @Test
@@ -188,9 +196,11 @@ class JwtVerifierTest {
             withClaim("exp", "1e300"),
             withClaim("nbf", "null"),
             withClaim("nbf", Long.toString(Instant.now().getEpochSecond() + 30)))) {
-      assertInstanceOf(Verified.class, verifier.verify(token));
+      assertInstanceOf(Verified.class, verifier.verify(token, currentTimeMillis()));
     }
-    Verified numeric = assertInstanceOf(Verified.class, verifier.verify(withClaim("sub", "42")));
+    Verified numeric =
+        assertInstanceOf(
+            Verified.class, verifier.verify(withClaim("sub", "42"), currentTimeMillis()));
     assertEquals("42", numeric.user());
   }
 
@@ -211,7 +221,8 @@ class JwtVerifierTest {
     for (String name : List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512")) {
       SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.parse(name)), claims().build());
       token.sign(new RSASSASigner(rsa));
-      assertInstanceOf(Verified.class, verifier.verify(token.serialize()), name);
+      assertInstanceOf(
+          Verified.class, verifier.verify(token.serialize(), currentTimeMillis()), name);
     }
   }
 
@@ -221,9 +232,9 @@ class JwtVerifierTest {
     for (String curve : List.of("Ed25519", "Ed448")) {
       TokenKey edwards = TokenKey.generate("e", curve);
       JwtVerifier verifier = verifierOf(edwards);
-      assertInstanceOf(Verified.class, verifier.verify(edwards.sign(claims)));
+      assertInstanceOf(Verified.class, verifier.verify(edwards.sign(claims), currentTimeMillis()));
       String named = edwards.sign("{\"alg\":\"" + curve + "\"}", claims);
-      assertInstanceOf(Verified.class, verifier.verify(named));
+      assertInstanceOf(Verified.class, verifier.verify(named, currentTimeMillis()));
       assertRefused("signature", TokenKey.generate("e", curve).sign(claims), verifier);
       assertRefused("signature", named.substring(0, named.length() - 8), verifier);
       assertRefused("payload", edwards.sign("text"), verifier);
@@ -239,7 +250,7 @@ class JwtVerifierTest {
     String header = "{\"alg\":\"EdDSA\",\"typ\":\"TYPE\"}";
     for (String type : List.of("JWT", "jwt", "at+jwt", "at+JWT", "application/at+jwt")) {
       String token = edwards.sign(header.replace("TYPE", type), claims);
-      assertInstanceOf(Verified.class, verifier.verify(token), type);
+      assertInstanceOf(Verified.class, verifier.verify(token, currentTimeMillis()), type);
     }
     assertRefused("'typ'", edwards.sign(header.replace("TYPE", "logout+jwt"), claims), verifier);
     String critical = "{\"alg\":\"EdDSA\",\"crit\":[\"x\"],\"x\":1}";
@@ -253,7 +264,7 @@ class JwtVerifierTest {
     for (String header :
         List.of("null", "[]", "{}", "{\"alg\":null}", "{\"alg\":\"none\"}", "[".repeat(5_000))) {
       String token = edwards.sign(header, claims().build().toString());
-      assertNull(verifier.verify(token), header);
+      assertNull(verifier.verify(token, currentTimeMillis()), header);
       assertNull(verifier.fetchMissingKey(token), header);
     }
   }
@@ -261,7 +272,8 @@ class JwtVerifierTest {
   @Test
   void keyFileMayBeginWithAByteOrderMark() throws Exception {
     Files.writeString(file, "\uFEFF" + Files.readString(file) + "\r\n");
-    assertInstanceOf(Verified.class, verifier().verify(signed(key, claims().build())));
+    assertInstanceOf(
+        Verified.class, verifier().verify(signed(key, claims().build()), currentTimeMillis()));
   }
 
   @Test
@@ -279,7 +291,9 @@ class JwtVerifierTest {
   }
 
   private static void assertRefused(String cause, String token, JwtVerifier verifier) {
-    String reason = assertInstanceOf(Refused.class, verifier.verify(token), cause).reason();
+    String reason =
+        assertInstanceOf(Refused.class, verifier.verify(token, currentTimeMillis()), cause)
+            .reason();
     assertTrue(reason.contains(cause), cause + " in: " + reason);
   }
 }

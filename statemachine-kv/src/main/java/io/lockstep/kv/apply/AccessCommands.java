@@ -36,7 +36,7 @@ final class AccessCommands {
 
   private AccessCommands() {}
 
-  /** Lets all tokens age by the time that cluster time has lost against the leader's wall clock. */
+  /** Lets all tokens age by the time that cluster time has lost against the wall time. */
   static void countStop(Draft draft, long lagMillis) {
     AccessTable table = draft.access.table();
     if (draft.level >= Level.TENTH && lagMillis >= STOP_MILLIS_MIN && table.userCount() > 0) {

@@ -255,11 +255,20 @@ final class Draft {
     return events.isEmpty() ? revision() : nextRevision();
   }
 
-  /** Sets the clock of revisions to the wall clock of an entry; 0 if the entry has none. */
+  /** Sets the clock of revisions to the wall time of an entry; 0 if the entry has none. */
   void setClock(long entryWallMillis) {
+    RevisionClock.SetBack setBack = log.clock().setBack();
+    if (setBack.millis() > 0 && setBack.term() != term) {
+      log = log.withClock(log.clock().withoutSetBack());
+    }
     if (entryWallMillis > 0 && level >= Level.THIRD) {
-      AccessCommands.countStop(this, log.clock().lagMillis(entryWallMillis, now));
-      log = log.withClock(log.clock().set(entryWallMillis, now));
+      RevisionClock clock = log.clock();
+      AccessCommands.countStop(this, clock.stopMillis(entryWallMillis, now));
+      log =
+          log.withClock(
+              level >= Level.ELEVENTH
+                  ? clock.setInTerm(entryWallMillis, now, term)
+                  : clock.set(entryWallMillis, now));
     }
   }
 

@@ -80,9 +80,8 @@ public final class EntryApplier {
   /** Applies {@code entry}, which must be the next one after {@code state}. */
   public Step apply(State state, Entry entry) {
     Draft draft = new Draft(state, rules, entry.index(), entry.term(), entry.clusterTimeMillis());
-    if (entry.kind() == EntryKind.COMMAND) {
-      draft.setClock(RequestCodec.wallMillisOf(entry.payload()));
-    }
+    boolean isCommand = entry.kind() == EntryKind.COMMAND;
+    draft.setClock(isCommand ? RequestCodec.wallMillisOf(entry.payload()) : 0);
     Expiry.run(draft, state, entry.kind());
     RequestParts.removeIdle(draft);
     AppliedResult applied =

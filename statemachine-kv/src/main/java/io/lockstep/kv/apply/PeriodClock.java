@@ -4,7 +4,7 @@ import io.lockstep.kv.command.Command.ClaimOnce;
 import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.raft.bytes.Bytes;
 
-/** Compares the period that a client's clock has selected with the leader's clock. */
+/** Compares the period that a client's clock has selected with the cluster's wall time. */
 final class PeriodClock {
   /** A timer that fires at the start of a period must get it, also on a host that is ahead. */
   private static final long SKEW_MILLIS_MAX = 30_000;

@@ -32,8 +32,8 @@ import java.util.List;
  *
  * <p>Holders put timestamps into the ids that they generate. From {@link Level#TENTH} on, the grant
  * and each renewal record a limit for these, and the next holder begins above it. The limit is one
- * TTL after the number's time, which follows the leader's clock but never goes back. So no clock of
- * a client affects it.
+ * TTL after the number's time, which follows the cluster's wall time but never goes back. So no
+ * clock of a client affects it.
  */
 final class WorkerCommands {
   /** How many free numbers a request examines for one whose limit has passed. */
@@ -134,7 +134,7 @@ final class WorkerCommands {
   }
 
   /**
-   * Records the leader's wall-clock time and the limit when the lease of a worker id is renewed,
+   * Records the cluster's wall time and the limit when the lease of a worker id is renewed,
    * released or revoked. Does nothing for other leases. The limit also rises at the end, which
    * covers a holder that ignores it, as long as its clock is less than one TTL ahead.
    *

@@ -468,7 +468,7 @@ public sealed interface Command {
    *
    * @param bits the pool has 2 to the power of {@code bits} numbers
    * @param nonce a random number from the proposing node
-   * @param wallMillis the wall clock of the node that received the request
+   * @param wallMillis 0; in entries of earlier releases, the wall clock of the receiving node
    */
   record LeaseWorkerId(Bytes name, int bits, long ttlMillis, long nonce, long wallMillis)
       implements OfIds {}

@@ -64,7 +64,10 @@ public final class Level {
   /** The rules of the tenth release, which added limits of ids, and ages tokens during a stop. */
   public static final int TENTH = 10;
 
-  /** The rules that no release has yet, so they may still change. */
+  /**
+   * The rules that no release has yet, so they may still change. A wall time that was set back and
+   * is corrected ages no token.
+   */
   public static final int ELEVENTH = 11;
 
   /** The highest level that this program supports. */

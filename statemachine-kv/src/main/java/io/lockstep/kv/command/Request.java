@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param principal the name of the client; at most 256 bytes of UTF-8
  * @param key null for a request without an idempotency key
- * @param wallMillis the wall clock of the leader when it proposed this request; 0 if the entry does
- *     not contain it
+ * @param wallMillis the cluster's wall time when the leader proposed this request; 0 if the entry
+ *     does not contain it
  */
 public record Request(
     String principal, @Nullable RequestKey key, Command command, long wallMillis, RunInfo run) {

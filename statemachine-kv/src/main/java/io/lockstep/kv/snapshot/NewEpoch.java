@@ -196,7 +196,7 @@ public final class NewEpoch {
   private EventLog log() {
     Stamp stamp = new Stamp(before.log().latest().stamp().timeMillis(), "");
     return EventLog.startingAt(offset.revision(), now, stamp, keys(), List.of())
-        .withClock(before.log().clock());
+        .withClock(before.log().clock().withoutSetBack());
   }
 
   /** Users, roles and quotas stay, and so do the owners of the leases that are still alive. */

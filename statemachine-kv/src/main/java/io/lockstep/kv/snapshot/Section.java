@@ -22,7 +22,9 @@ import io.lockstep.kv.tree.PartialRequests;
 import io.lockstep.kv.tree.TreeTableCodec;
 import io.lockstep.kv.watch.EventLogCodec;
 import io.lockstep.kv.watch.RevisionClock;
+import io.lockstep.kv.watch.RevisionClock.SetBack;
 import io.lockstep.raft.bytes.ByteReader;
+import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.spi.ItemReader;
 import io.lockstep.raft.spi.ItemWriter;
 import java.io.IOException;
@@ -217,18 +219,25 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
 
   private static void writeClock(State state, ItemWriter out) throws IOException {
     RevisionClock clock = state.log().clock();
-    out.begin()
-        .varint(clock.wallMillis())
-        .varint(clock.clusterTimeMillis())
-        .varint(clock.firstMillis());
+    ByteWriter item = out.begin();
+    item.varint(clock.wallMillis()).varint(clock.clusterTimeMillis()).varint(clock.firstMillis());
+    if (state.level() >= Level.ELEVENTH) {
+      item.varint(clock.setBack().millis()).varint(clock.setBack().term());
+    }
     out.end();
   }
 
   private static void readClock(ItemReader in, StateBuilder state) throws IOException {
     ByteReader item = in.next();
+    long wallMillis = Fields.number(item);
+    long clusterTimeMillis = Fields.number(item);
+    long firstMillis = Fields.number(item);
+    SetBack setBack =
+        state.level >= Level.ELEVENTH
+            ? new SetBack(Fields.number(item), item.varint())
+            : SetBack.NONE;
     state.log =
-        state.log.withClock(
-            new RevisionClock(Fields.number(item), Fields.number(item), Fields.number(item)));
+        state.log.withClock(new RevisionClock(wallMillis, clusterTimeMillis, firstMillis, setBack));
     item.end();
   }
 

@@ -11,6 +11,11 @@ final class ModelClock {
 
   private long readAt;
 
+  /** The greatest lead of a reading over cluster time in {@link #leadTerm}. */
+  private long leadMax;
+
+  private long leadTerm = -1;
+
   /** The principal of the request that is executed; that of the nodes at all other times. */
   String principal = "lockstep";
 
@@ -19,8 +24,14 @@ final class ModelClock {
   }
 
   void read(long wallMillis) {
+    if (model.level < 11 || leadTerm != model.term) {
+      leadMax = reading - readAt;
+      leadTerm = model.term;
+    }
     if (wallMillis > 0 && model.level >= 3) {
-      long lag = wallMillis - wallMillis();
+      long lead = wallMillis - model.now;
+      long lag = lead - leadMax;
+      leadMax = model.level < 11 || reading == 0 ? lead : Math.max(leadMax, lead);
       if (model.level >= 10 && reading > 0 && lag >= 1_000) {
         model.access.countStop(lag);
       }

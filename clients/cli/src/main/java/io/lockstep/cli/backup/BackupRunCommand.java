@@ -38,7 +38,7 @@ public final class BackupRunCommand extends AdminCommand {
       required = true,
       paramLabel = "DURATION",
       description =
-          "The length of a period: 1s to 366d. Periods count from 1970 on the leader's clock, so"
+          "The length of a period: 1s to 366d. Periods count from 1970 on the cluster's clock, so"
               + " those of 24h begin at midnight UTC.")
   Duration every = Duration.ZERO;
 

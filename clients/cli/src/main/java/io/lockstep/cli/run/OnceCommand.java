@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             + " COMMAND...",
     description = {
       "Run a command on one host, until it has succeeded once in a period.",
-      "With --cron, the period is the latest due time on the leader's clock.",
+      "With --cron, the period is the latest due time on the cluster's clock.",
       "The job is busy while the run of an earlier period goes on. Runs with --period or an"
           + " earlier --due go on beside others.",
       "Only the exit status 0 completes the period, and not after a signal to lockstep. In a"
@@ -40,7 +40,7 @@ public final class OnceCommand extends RunCommand<Claim> {
       names = "--every",
       paramLabel = "DURATION",
       description =
-          "The length of a period. Periods count from 1970 on the leader's clock, so those"
+          "The length of a period. Periods count from 1970 on the cluster's clock, so those"
               + " of 24h begin at midnight UTC. With --period, it only states how often the job"
               + " is due.")
   @Nullable Duration every;
