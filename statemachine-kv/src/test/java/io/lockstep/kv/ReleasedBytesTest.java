@@ -41,7 +41,9 @@ class ReleasedBytesTest {
         "fifth-requests.txt",
         "sixth-requests.txt",
         "seventh-requests.txt",
-        "eighth-requests.txt"
+        "eighth-requests.txt",
+        "ninth-requests.txt",
+        "tenth-requests.txt"
       })
   void requestsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> RequestCodec.encode(RequestCodec.decode(bytes)));
@@ -56,7 +58,8 @@ class ReleasedBytesTest {
         "fourth-results.txt",
         "fifth-results.txt",
         "sixth-results.txt",
-        "eighth-results.txt"
+        "eighth-results.txt",
+        "tenth-results.txt"
       })
   void resultsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> ResultCodec.encode(ResultCodec.decode(bytes)));
@@ -83,14 +86,14 @@ class ReleasedBytesTest {
             command.getClass().getSimpleName(),
             traits.format(),
             traits.level(),
-            releasedEffectOf(command),
+            traits.level() >= Level.TENTH ? traits.effect() : releasedEffectOf(command),
             traits.enforcement(),
             traits.owned() != null,
             traits.budget().getClass().getSimpleName(),
             traits.allowsParts());
   }
 
-  /** The effects {@code CHANGES} and {@code CONFIGURES} must act as the released ones did. */
+  /** The effects {@code CHANGES} and {@code CONFIGURES} must act as those before level 10 did. */
   private static Effect releasedEffectOf(Command command) {
     Effect effect = CommandTraits.of(command).effect();
     if (effect == Effect.CONFIGURES

@@ -19,6 +19,7 @@ class SectionTest {
     assertEquals(26, Section.at(Level.SEVENTH).size());
     assertEquals(26, Section.at(Level.EIGHTH).size());
     assertEquals(26, Section.at(Level.NINTH).size());
+    assertEquals(26, Section.at(Level.TENTH).size());
     assertEquals(Section.ALL, Section.at(Level.NEWEST));
   }
 
