@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.kv.command.Level;
 import io.lockstep.system.harness.Http;
 import java.util.List;
 
@@ -17,8 +18,11 @@ final class FourthLevelState extends LevelState {
 
   private static final int YEAR_SECONDS = 365 * 86_400;
 
-  FourthLevelState(Client administrator, Team team) {
+  private final Release release;
+
+  FourthLevelState(Release release, Client administrator, Team team) {
     super(administrator, team);
+    this.release = release;
   }
 
   @Override
@@ -85,7 +89,9 @@ final class FourthLevelState extends LevelState {
         group("busy") + ":release",
         "{\"lease\":\"%s\",\"shards\":[{\"shard\":%s,\"token\":%s}]}"
             .formatted(lease, moving.get("shard"), moving.get("token")));
-    carol.post(group("busy") + ":resize", "{\"count\":8}");
+    // Earlier releases always keep the tasks, and refuse the field.
+    String keepTasks = release.level >= Level.TENTH ? ",\"keep_tasks\":true" : "";
+    carol.post(group("busy") + ":resize", "{\"count\":8" + keepTasks + "}");
     carol.expect(201, "PUT", key("offset"), "1", "If-Shard", guard(shardOf("w1", "owned"), 0));
   }
 

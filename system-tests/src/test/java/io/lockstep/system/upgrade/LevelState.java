@@ -30,7 +30,7 @@ abstract class LevelState {
       states.add(new ThirdLevelState(administrator, team));
     }
     if (release.level >= Level.FOURTH) {
-      states.add(new FourthLevelState(administrator, team));
+      states.add(new FourthLevelState(release, administrator, team));
     }
     if (release.level >= Level.FIFTH) {
       states.add(new FifthLevelState(administrator, team));
@@ -46,6 +46,9 @@ abstract class LevelState {
     }
     if (release.level >= Level.NINTH) {
       states.add(new NinthLevelState(administrator, team));
+    }
+    if (release.level >= Level.TENTH) {
+      states.add(new TenthLevelState(administrator, team));
     }
     return states;
   }

@@ -92,6 +92,7 @@ final class RandomUsers {
             case 0 -> Principal.NODES;
             case 1 -> "unknown";
             case 2, 3, 4 -> any(USERS) + " " + tokenId();
+            case 5 -> level >= Level.TENTH ? Principal.LOOPBACK.text() : any(USERS);
             default -> any(USERS);
           };
     }
@@ -100,7 +101,10 @@ final class RandomUsers {
 
   private AccessChange accessChange() {
     return switch (random.nextInt(32)) {
-      case 0, 1, 2, 3 -> new AccessChange.SetMode(AuthMode.ENFORCE);
+      case 0, 1, 2 -> new AccessChange.SetMode(AuthMode.ENFORCE);
+      case 3 ->
+          new AccessChange.SetMode(
+              level >= Level.TENTH ? AuthMode.TRUST_LOOPBACK : AuthMode.ENFORCE);
       case 4 -> new AccessChange.SetMode(random.nextBoolean() ? AuthMode.OFF : AuthMode.OBSERVE);
       case 5 -> new AccessChange.RemoveUser(any(USERS));
       case 6 -> new AccessChange.RemoveRole(any(ROLES));

@@ -22,6 +22,9 @@ import org.awaitility.core.ConditionTimeoutException;
 record RecordedData(Release release, Credentials credentials, String responses) {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Pattern QUOTA = Pattern.compile("\"quota_bytes\":(\\d+)");
+  private static final Pattern REVISION = Pattern.compile("\"revision\":(\\d+)");
+  private static final Pattern TOKEN_LIFE =
+      Pattern.compile("(\"roles\":\\[[^]]*]),\"expires_in_ms\":\\d+");
 
   static RecordedData of(Release release, Credentials credentials, String name) throws IOException {
     String responses = release.read(name + ".txt");
@@ -36,7 +39,16 @@ record RecordedData(Release release, Credentials credentials, String responses) 
       // That release called a group without workers balanced.
       responses = responses.replaceAll("(\"worker_count\":0,[^}]*\"balanced\":)true", "$1false");
     }
+    if (release.level >= Level.TENTH) {
+      // These tokens have aged since. TenthLevelState checks by how much.
+      responses = TOKEN_LIFE.matcher(responses).replaceAll("$1");
+    }
     return new RecordedData(release, credentials, responses);
+  }
+
+  /** The first revision of the cluster that the release restored from its backup. */
+  long restoredRevision() {
+    return Long.parseLong(REVISION.matcher(responses).results().findFirst().orElseThrow().group(1));
   }
 
   /** The same data in a new cluster. Releases up to 0.9 began each first restore at one number. */

@@ -1,5 +1,7 @@
 package io.lockstep.system.upgrade;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
@@ -18,8 +20,8 @@ import org.awaitility.Awaitility;
 
 /**
  * Creates the files that {@link ReleasedDataTest} reads, with the last release: data directories of
- * each journal after a stop and after a kill, a backup, the credentials of the users, and the
- * responses of that release. The argument is the folder for the files.
+ * each journal after a stop and after a kill, a backup and its restore, the credentials of the
+ * users, and the responses of that release. The argument is the folder for the files.
  */
 public final class ReleasedDataMain {
   static final String CLIENT_URL = "http://n1.example:8400";
@@ -28,8 +30,8 @@ public final class ReleasedDataMain {
   /** The history begins after this revision, as after a move from etcd. */
   private static final long FIRST_REVISION = 1_000;
 
-  /** Small enough that the second round of writes is in the log only. */
-  private static final int SNAPSHOT_ENTRIES = 400;
+  /** More than one round of writes has, so that the second one is in the log only. */
+  private static final int SNAPSHOT_ENTRIES = 600;
 
   /** The quota sets the size of the table of jobs, which must drop none of them. */
   private static final int QUOTA_MEBIBYTES = 256;
@@ -49,12 +51,10 @@ public final class ReleasedDataMain {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  private final Path launcher;
   private final Path out;
   private final Path work;
 
   private ReleasedDataMain(Path out) throws IOException {
-    this.launcher = Release.LAST.checkout().resolve("bin/lockstep");
     this.out = Files.createDirectories(out);
     this.work = Files.createTempDirectory("released-data");
   }
@@ -88,8 +88,13 @@ public final class ReleasedDataMain {
     List<String> reads = new ArrayList<>();
     List<String> past = new ArrayList<>();
     Credentials credentials;
+    String root;
+    // The state keeps the sum of all stops since its first user.
     try (Node node = new Node(journal, data)) {
-      String root = Credentials.enforceWithAdministrator(data);
+      root = Credentials.enforceWithAdministrator(data);
+      node.end(/* kill= */ false);
+    }
+    try (Node node = new Node(journal, data)) {
       Client client = node.client.with(root);
       client.post("/v1/cluster/limits", "{\"idle_lock_age_max\":\"20h\"}");
       client.post("/v1/cluster/revision", "{\"at_least\":" + FIRST_REVISION + "}");
@@ -98,7 +103,9 @@ public final class ReleasedDataMain {
       try (ServerSocket observer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         addObserver(client, observer.getLocalPort());
         first = writeEveryState(Release.LAST, client, "a-", reads);
+        TenthLevelState.setMode(client, "trust-loopback");
         long middle = writeUntilSnapshot(client, data.resolve("snapshots"));
+        TenthLevelState.setMode(client, "enforce");
         past.add("/v1/kv/?prefix&limit=1000&at_revision=" + middle);
         client.expect(200, "DELETE", "/v1/cluster/members/n2", "");
       }
@@ -117,6 +124,7 @@ public final class ReleasedDataMain {
     Path restored = Files.createDirectories(work.resolve("restored")).resolve("n1");
     if (!Files.exists(restored)) {
       restore(backup, restored);
+      PackedDirectory.pack(restored, out.resolve("chronicle-restored.zip"));
       record("chronicle", restored, credentials, reads, "state.backup");
     }
   }
@@ -124,7 +132,7 @@ public final class ReleasedDataMain {
   /** Adds the targets that read the state to {@code reads}. */
   static Team writeEveryState(Release release, Client client, String prefix, List<String> reads) {
     reads.addAll(new EveryState(client, prefix).write());
-    Team team = Team.create(client, prefix);
+    Team team = Team.create(client, prefix).withLastingLogin(client);
     reads.addAll(team.reads());
     LevelState.of(release, client, team).forEach(state -> reads.addAll(state.write()));
     return team;
@@ -145,6 +153,7 @@ public final class ReleasedDataMain {
     for (int i = 0; i < 10 * SNAPSHOT_ENTRIES; i++) {
       try (Stream<Path> files = Files.list(snapshots)) {
         if (files.findAny().isPresent()) {
+          assertTrue(i > 0, "the snapshot lacks part of the first round: raise SNAPSHOT_ENTRIES");
           return revision;
         }
       }
@@ -177,18 +186,11 @@ public final class ReleasedDataMain {
     return reads;
   }
 
-  private void restore(Path backup, Path directory) throws IOException, InterruptedException {
-    Process restore =
-        new ProcessBuilder(
-                launcher.toString(),
-                "restore",
-                backup.toString(),
-                "--id",
-                "n1",
-                "--data",
-                directory.toString())
-            .inheritIO()
-            .start();
+  private static void restore(Path backup, Path directory)
+      throws IOException, InterruptedException {
+    List<String> arguments =
+        List.of("restore", backup.toString(), "--id", "n1", "--data", directory.toString());
+    Process restore = Release.LAST.command(arguments).inheritIO().start();
     if (restore.waitFor() != 0) {
       throw new IllegalStateException("restore failed: " + restore.exitValue());
     }
@@ -217,11 +219,7 @@ public final class ReleasedDataMain {
       this.process =
           SixthLevelState.serveOn(TeamTree.serveOn(node))
               .alone()
-              .release(arguments ->
-                  new ProcessBuilder(
-                          Stream.concat(Stream.of(launcher.toString()), arguments.stream())
-                              .toList())
-                      .inheritIO())
+              .release(Release.LAST)
               .argument("--client-url", CLIENT_URL)
               .argument("--zone", ZONE)
               .argument("--journal", journal)

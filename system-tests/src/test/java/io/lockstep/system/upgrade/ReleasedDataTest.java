@@ -59,6 +59,9 @@ class ReleasedDataTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String BACKUP = "state.backup";
 
+  /** A restore takes its first revision from the clock, at this rate. */
+  private static final long REVISIONS_PER_MILLI = 1_000;
+
   private static final List<String> DATA =
       List.of("chronicle-stopped", "chronicle-killed", "file-stopped", "file-killed", BACKUP);
 
@@ -77,7 +80,7 @@ class ReleasedDataTest {
     NodeConfig config =
         restored ? config(directory.resolve("n1"), Journal.CHRONICLE) : unpack(release, name);
     RecordedData recorded = recorded(release, name);
-    RecordedData data = restored ? recorded.restoredAs(restore(release)) : recorded;
+    RecordedData data = restored ? recorded.restoredAs(restore(recorded)) : recorded;
     run(
         config,
         client -> {
@@ -93,6 +96,21 @@ class ReleasedDataTest {
           boolean hasZone = release.level >= Level.THIRD && !restored;
           String zone = data.status(client).path("leader_zone").asText();
           assertEquals(hasZone ? ReleasedDataMain.ZONE : "", zone);
+        });
+  }
+
+  /** Only a restore writes sequences that have leaped or that wait. */
+  @ParameterizedTest
+  @EnumSource(from = "TENTH")
+  void directoryThatTheReleaseHasRestoredIsWhole(Release release) throws Exception {
+    RecordedData data = recorded(release, BACKUP);
+    run(
+        unpack(release, "chronicle-restored"),
+        client -> {
+          data.assertWholeAt(Level.OLDEST_SERVED, client);
+          data.administrator(client).post("/v1/cluster:upgrade", "");
+          data.assertWholeAt(Level.NEWEST, client);
+          data.assertWorks(client, /* restored= */ true);
         });
   }
 
@@ -131,12 +149,18 @@ class ReleasedDataTest {
   }
 
   /** Creates a data directory from the backup of a release. */
-  private NewCluster restore(Release release) throws Exception {
+  private NewCluster restore(RecordedData recorded) throws Exception {
     Path backup = directory.resolve("backup");
-    try (InputStream in = release.open(BACKUP)) {
+    try (InputStream in = recorded.release().open(BACKUP)) {
       Files.copy(in, backup);
     }
-    return restore(backup, directory.resolve("n1"), Journal.CHRONICLE);
+    Path data = directory.resolve("n1");
+    if (recorded.release().level < Level.TENTH) {
+      return restore(backup, data, Journal.CHRONICLE);
+    }
+    // The same time must lead to the same numbers as in the release.
+    long wallMillis = recorded.restoredRevision() / REVISIONS_PER_MILLI;
+    return NewCluster.make(data, N1, Journal.CHRONICLE, BackupReader.read(backup), wallMillis, 0);
   }
 
   /** Creates a data directory from a zip file of a release. */

@@ -32,7 +32,8 @@ class ReleasedHashTest {
           Release.SIXTH, -1302943915533941884L,
           Release.SEVENTH, 1365593057268524576L,
           Release.EIGHTH, -1629562815363601839L,
-          Release.NINTH, 7027312663588755261L);
+          Release.NINTH, 7027312663588755261L,
+          Release.TENTH, 1280854562589486259L);
 
   @TempDir private Path directory;
 

@@ -56,6 +56,9 @@ final class ReplicaPair {
     if (level >= Level.FIFTH) {
       commands.withUndoInSteps().withHandOvers();
     }
+    if (level >= Level.TENTH) {
+      commands.withTenthLevel();
+    }
     commands.withTreeUpToLevel(level);
     hasShards = profile.shards();
     members = new MemberGenerator(new SplittableRandom(seed));

@@ -3,6 +3,7 @@ package io.lockstep.system.upgrade;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.kv.command.AccessToken;
 import java.util.List;
 
 /**
@@ -16,13 +17,17 @@ public record Team(String prefix, Tokens tokens, Holdings holdings) {
   /** On a busy machine, a new JVM needs more than the default timeout to hash a password. */
   private static final String[] TIME_TO_HASH = {"Request-Timeout", "30s"};
 
+  /** Tokens age by the wall clock, also in recorded data. */
+  static final String LONGEST_TTL = "\"ttl\":\"12000d\"";
+
   private static final String DAY = "\"ttl\":\"24h\"";
 
   /**
    * The tokens of the users.
    *
    * @param reading a token of Alice that has only her role for reading, and expires
-   * @param login the token from Alice's login with her password
+   * @param login the token from Alice's login with her password, or its {@linkplain
+   *     #withLastingLogin replacement}
    * @param revoked a token of Alice that was revoked
    * @param deleted the token of a user that was deleted
    */
@@ -114,7 +119,7 @@ public record Team(String prefix, Tokens tokens, Holdings holdings) {
         issue(
             administrator,
             users + "alice",
-            "{\"ttl\":\"30d\",\"roles\":[\"%sreader\"]}".formatted(prefix)),
+            "{%s,\"roles\":[\"%sreader\"]}".formatted(LONGEST_TTL, prefix)),
         logIn(administrator.with(""), prefix),
         revoked.get("token").asText(),
         issue(administrator, users + "bob", "{}"),
@@ -158,6 +163,26 @@ public record Team(String prefix, Tokens tokens, Holdings holdings) {
         .json()
         .get("revision")
         .asLong();
+  }
+
+  /** Replaces the token of Alice's login, which would expire in recorded data after a day. */
+  Team withLastingLogin(Client administrator) {
+    String alice = "/v1/users/" + prefix + "alice";
+    for (JsonNode token : administrator.expect(200, "GET", alice, "").json().get("tokens")) {
+      if (token.get("label").asText().equals(AccessToken.LOGIN_LABEL)) {
+        administrator.expect(200, "DELETE", alice + "?token=" + token.get("id").asText(), "");
+      }
+    }
+    Tokens lasting =
+        new Tokens(
+            tokens.alice(),
+            tokens.reading(),
+            issue(administrator, alice, "{" + LONGEST_TTL + "}"),
+            tokens.revoked(),
+            tokens.bob(),
+            tokens.eve(),
+            tokens.deleted());
+    return new Team(prefix, lasting, holdings);
   }
 
   /** The targets of the requests that read the leases and locks. */
