@@ -16,6 +16,32 @@ cache_flags=()     # the options with which the JVM uses the cache; none if ther
 intact_cache='' # the file whose checksum this process has verified
 user_cache_folder=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/lockstep
 
+# The JVM does not start with our cache and an option for another archive of classes. Start scripts of
+# Java services export such options. This function and the next need read_all_java_options.
+options_exclude_cache() {
+  case $all_java_options in
+    *-Xshare:* | *SharedArchive* | *ClassList* | *ArchiveClassesAtExit=* | *+RecordDynamicDumpInfo*) ;;
+    *AOTCacheOutput=* | *AOTConfiguration=*) ;;
+    *) return 1 ;;
+  esac
+}
+
+# The archive of another program does not fit our jars, and a package's runtime has no archive of its own.
+# So let the JVM start without one, and without a warning in the output. Adds to `java_options`.
+make_archives_optional() {
+  [[ $all_java_options == *AOT* ]] || options_exclude_cache || return 0
+  java_options=('-Xlog:aot*=off,cds*=off' "${java_options[@]}")
+  override_java_option -Xshare:on -Xshare:auto
+  override_java_option -XX:+RecordDynamicDumpInfo -XX:-RecordDynamicDumpInfo
+  # In Lockstep's own variables, this option demands our cache.
+  [[ ${java_options[*]} == *-XX:AOTMode=on* ]] || override_java_option -XX:AOTMode=on -XX:AOTMode=auto
+}
+
+override_java_option() { # override_java_option OLD NEW
+  [[ $all_java_options != *"$1"* ]] || java_options+=("$2")
+  [[ ${_JAVA_OPTIONS:-} != *"$1"* ]] || _JAVA_OPTIONS+=" $2" # it has priority over the arguments
+}
+
 cache_record_matches() {
   [ -r "$cache.made-with" ] && [ "$(< "$cache.made-with")" = "$cache_made_with" ]
 }
@@ -67,7 +93,7 @@ server_cache_is_valid() { # server_cache_is_valid LOAD_SECONDS
 }
 
 use_server_cache() {
-  ! server_cache_is_valid 0 || cache_flags=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off)
+  options_exclude_cache || ! server_cache_is_valid 0 || cache_flags=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off)
 }
 
 # TRAIN is a function with the arguments OUTPUT, an empty FOLDER, and LOAD_SECONDS.

@@ -1,4 +1,4 @@
-# Finds a Java runtime, and splits the user's options for it.
+# Finds a Java runtime, and reads the user's options for it.
 
 # find_java sets these.
 java=''         # the program, as the search has found it
@@ -39,4 +39,16 @@ read_java_release() {
 split_java_options() { # split_java_options TEXT
   java_options=()
   [ -z "$1" ] || read -r -a java_options < <(printf '%s\n' "$1") # <<< may need a temporary file
+}
+
+# Sets `all_java_options` to the text of all options that the JVM gets from the user: those of its three
+# variables, of `java_options`, and of the files that they name.
+read_all_java_options() {
+  all_java_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} ${java_options[*]}"
+  local rest=$all_java_options file
+  local reference="([[:space:]]@|-XX:VMOptionsFile=|-XX:Flags=)(\"[^\"]*\"|'[^']*'|[^[:space:]]*)(.*)"
+  while [[ ($rest == *@* || $rest == *File=* || $rest == *Flags=*) && $rest =~ $reference ]]; do
+    file=${BASH_REMATCH[2]//[\"\']/} rest=${BASH_REMATCH[3]}
+    [[ ! -f $file || ! -r $file ]] || all_java_options+=" $(< "$file")"
+  done
 }

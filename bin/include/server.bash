@@ -112,6 +112,7 @@ set_up_server() { # set_up_server ARGUMENT...
 
 choose_server_heap() { # choose_server_heap WANTED_MIB
   split_java_options "${LOCKSTEP_JAVA_OPTS:-}"
+  read_all_java_options
   heap_setting=LOCKSTEP_HEAP heap_text=${LOCKSTEP_HEAP:-}
   [ "${command_line[0]:-}" != node ] || find_node_heap "${command_line[@]}"
   choose_heap "$1" "$heap_setting" "$heap_text" "${java_options[@]}"
@@ -130,16 +131,23 @@ choose_data_heap() { # choose_data_heap COMMAND ARGUMENT...
 }
 
 # The training run for the class cache starts a node with and without TLS.
-train_server() { # train_server OUTPUT FOLDER LOAD_SECONDS
+train_server() ( # train_server OUTPUT FOLDER LOAD_SECONDS
+  split_java_options ''
+  read_all_java_options
+  # Only a conflict removes the variables, because the run may need one of their other options.
+  if [[ $all_java_options == *AOT* ]] || options_exclude_cache; then
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  fi
   "$java" "${jvm_flags[@]}" -XX:TieredStopAtLevel=1 -cp "$(print_class_path certs)" io.lockstep.ops.Main \
     rehearse --certificate --data "$2" || true
   "$java" "${jvm_flags[@]}" "${native_flags[@]}" -Xms1g -Xmx1g -XX:AOTCacheOutput="$1" \
     -cp "$(print_class_path rehearse)" io.lockstep.ops.Main rehearse --data "$2" --load "$3"
-}
+)
 
 # Replaces this process by the JVM. It needs set_up_server and choose_server_heap.
 exec_server() { # exec_server COMMAND ARGUMENT...
   use_server_cache
+  make_archives_optional
   unset LOCKSTEP_CACHE # only for the launcher; the program has no such option
   exec "$java" "${jvm_flags[@]}" "${native_flags[@]}" "${cache_flags[@]}" "${heap_flags[@]}" "${locale_flags[@]}" \
     "${java_options[@]}" -cp "$(print_class_path "$1")" io.lockstep.ops.Main "$@"
@@ -154,7 +162,10 @@ exec_up() { # exec_up up ARGUMENT...
   set_up_server "$@"
   fit_heap "$default_heap" 3
   export LOCKSTEP_HEAP=${LOCKSTEP_HEAP:-${heap_size}m}
-  exec "$java" "${flags[@]}" "${locale_flags[@]}" -cp "$(print_class_path up)" io.lockstep.ops.Main "$@"
+  java_options=() # LOCKSTEP_JAVA_OPTS is for the nodes
+  read_all_java_options
+  make_archives_optional
+  exec "$java" "${flags[@]}" "${locale_flags[@]}" "${java_options[@]}" -cp "$(print_class_path up)" io.lockstep.ops.Main "$@"
 }
 
 # Runs a command with a heap that suits it, and with the class cache if there is one.

@@ -19,8 +19,18 @@ run_as_child() { # run_as_child COMMAND...
   done 2> /dev/null
 }
 
+# The JVM may not start with the caller's value: see override_java_option.
+# shellcheck disable=SC2154 # environment.bash sets lockstep_changes.
+keep_java_options() {
+  local index
+  for index in "${!lockstep_changes[@]}"; do
+    [[ ${lockstep_changes[index]} != _JAVA_OPTIONS=* ]] || unset 'lockstep_changes[index]'
+  done
+}
+
 set +e
 compare_environments $$ 2> /dev/null
+keep_java_options
 [[ $1 != *=* ]] || set -- nice -n 0 -- "$@" # env would take this name for a variable
 # shellcheck disable=SC2154 # environment.bash and locale.bash set these variables.
 set -- env "${lockstep_changes[@]}" "LC_ALL=$jvm_locale" "$@"

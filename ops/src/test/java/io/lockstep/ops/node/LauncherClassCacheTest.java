@@ -45,6 +45,37 @@ class LauncherClassCacheTest {
   }
 
   @Test
+  void nodeWithAnotherClassArchiveNeitherCreatesNorUsesTheCache() throws Exception {
+    checkout.build();
+    Path file = Files.writeString(directory.resolve("java options"), "-Xshare:auto\n");
+    List<Map<String, String>> environments =
+        List.of(
+            Map.of("JAVA_TOOL_OPTIONS", "-Xshare:off"),
+            Map.of("JDK_JAVA_OPTIONS", "-Da=b @'" + file + "'"),
+            Map.of("_JAVA_OPTIONS", "-XX:SharedArchiveFile=service.jsa"),
+            Map.of("LOCKSTEP_JAVA_OPTS", "-XX:ArchiveClassesAtExit=node.jsa"));
+    Run first = checkout.launch(environments.getFirst(), "node");
+    assertFalse(first.output().contains("Preparing"), first.output());
+    checkout.launch(Map.of(), "prepare", "--quick");
+    for (Map<String, String> environment : environments) {
+      Run node = checkout.launch(environment, "node");
+      assertEquals(0, node.status(), node.output());
+      assertFalse(node.output().contains("-XX:AOTCache="), environment + node.output());
+    }
+    Run other = checkout.launch(Map.of("JAVA_TOOL_OPTIONS", "-Dmail=a@b.example"), "node");
+    assertTrue(other.output().contains("-XX:AOTCache="), other.output());
+  }
+
+  @Test
+  void prepareCreatesTheCacheWithoutTheOptionsForAnotherArchive() throws Exception {
+    checkout.build();
+    String refusal = "#!/bin/bash\n[[ $JAVA_TOOL_OPTIONS != *-Xshare:* ]] || exit 1\n";
+    checkout.fakeProgram("java", refusal + FakeCheckout.JAVA);
+    checkout.launch(Map.of("JAVA_TOOL_OPTIONS", "-Xshare:off"), "prepare", "--quick");
+    assertTrue(Files.exists(checkout.resolve("ops/target/lockstep/lockstep.aot")));
+  }
+
+  @Test
   void prepareReplacesAQuickClassCacheByOneThatWasMadeUnderLoad() throws Exception {
     checkout.build();
     Path cache = checkout.resolve("ops/target/lockstep/lockstep.aot");

@@ -9,6 +9,8 @@ import io.lockstep.testing.InGroup;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the class cache that the build creates before the process tests. */
 @InGroup(Group.SERVER)
@@ -28,5 +30,20 @@ class ClassCacheIT {
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
     assertTrue(output.contains("AOT Code Cache is empty"), output);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JAVA_TOOL_OPTIONS, -Xshare:off",
+    "JDK_JAVA_OPTIONS, -Xshare:auto",
+    "_JAVA_OPTIONS, -Xshare:on -XX:SharedArchiveFile=missing.jsa",
+    "LOCKSTEP_JAVA_OPTS, -Xshare:on -XX:SharedArchiveFile=missing.jsa"
+  })
+  void serverStartsWithOptionsForAnotherArchive(String variable, String options) throws Exception {
+    ProcessBuilder builder = Launcher.command(List.of("version"));
+    builder.environment().put(variable, options);
+    Process process = builder.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), output);
   }
 }
