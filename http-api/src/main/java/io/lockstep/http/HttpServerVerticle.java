@@ -102,8 +102,7 @@ final class HttpServerVerticle implements Deployable {
             new OriginCheck(options.originsAllowed(), clientUrl),
             limits,
             union(MONITORING, protocol.monitoringPaths()),
-            new CertificateCheck(
-                union(WITHOUT_CERTIFICATE, protocol.pathsWithoutCertificate()), protocol::errorsAt),
+            new CertificateCheck(union(WITHOUT_CERTIFICATE, protocol.pathsWithoutCertificate())),
             new RecoveryGate(
                 httpLoop, parts, this::showsNoData, this::needsNoKeys, protocol::errorsAt),
             protocol::prepare);

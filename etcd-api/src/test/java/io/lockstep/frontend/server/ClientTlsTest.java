@@ -359,7 +359,7 @@ class ClientTlsTest {
         new RawHttpClient(port, TestCertificates.sockets(null, PROD.user(), VERTX));
     assertEquals(200, http.get("/livez").status());
     assertEquals(503, http.get("/readyz").status());
-    assertEquals(401, http.get("/v1/kv/a").status());
+    assertEquals(503, http.get("/v1/kv/a").status());
     http = new RawHttpClient(port, TestCertificates.sockets(PROD.user(), VERTX));
     assertEquals(503, http.get("/v1/kv/a").status());
     CompletableFuture<Void> closing;

@@ -32,6 +32,10 @@ public record Caller(
   public static final Caller UNKNOWN =
       refused("the token is unknown, revoked or expired: ask an administrator for a new one");
 
+  /** A client with a token of the external issuer, whose keys this node lacks so far. */
+  public static final Caller UNVERIFIED =
+      refused("this node has not read the keys of the token's issuer yet");
+
   /** A client whose token this node refuses for {@code reason}. */
   public static Caller refused(String reason) {
     return new Caller(REFUSED, "unknown token", reason, Long.MAX_VALUE);
@@ -40,6 +44,11 @@ public record Caller(
   /** Whether the request has a token that this node does not know or refuses. */
   public boolean hasUnknownToken() {
     return tokenRefusal != null;
+  }
+
+  /** Whether this is {@link #UNVERIFIED}, so that a later attempt may succeed. */
+  public boolean isUnverified() {
+    return equals(UNVERIFIED);
   }
 
   /** Whether the credentials have expired since the request began. */

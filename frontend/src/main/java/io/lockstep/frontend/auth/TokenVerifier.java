@@ -23,6 +23,9 @@ public interface TokenVerifier {
    */
   record Refused(String reason) implements Verdict {}
 
+  /** The token may be valid, but this node has not read the issuer's keys since its start. */
+  record KeysMissing() implements Verdict {}
+
   /**
    * Verifies a token; returns null if the text does not have the form of this issuer's tokens.
    *

@@ -3,14 +3,11 @@ package io.lockstep.frontend.dispatch;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
-import io.lockstep.frontend.server.ErrorFormat;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.server.HttpLoop;
 import io.lockstep.frontend.tls.ClientIdentity;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Set;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses clients that have neither a valid certificate nor a valid token. If permissions are
@@ -25,41 +22,36 @@ public final class CertificateCheck {
   private static final String CHALLENGE = "ClientCertificate";
 
   private final Set<String> withoutCertificate;
-  private final Function<String, @Nullable ErrorFormat> errorFormats;
 
   /**
    * Creates the check for one port.
    *
    * @param withoutCertificate the paths that need no certificate
-   * @param errorFormats returns the error format of a path; null for Lockstep's own format
    */
-  public CertificateCheck(
-      Set<String> withoutCertificate, Function<String, @Nullable ErrorFormat> errorFormats) {
+  public CertificateCheck(Set<String> withoutCertificate) {
     this.withoutCertificate = withoutCertificate;
-    this.errorFormats = errorFormats;
   }
 
-  /** Throws {@link ProblemException} for a request without a valid certificate. */
-  void check(Exchange exchange) {
+  /** Whether the request has a valid certificate, or needs none in this node's present state. */
+  boolean admits(Exchange exchange) {
     ClientIdentity client = exchange.client();
-    String path = exchange.target().path();
-    if (client instanceof ClientIdentity.Known || withoutCertificate.contains(path)) {
-      return;
+    if (client instanceof ClientIdentity.Known
+        || withoutCertificate.contains(exchange.target().path())) {
+      return true;
     }
     if (client instanceof ClientIdentity.Anonymous
         && exchange.serverContext().enforcesPermissions()) {
-      return; // The request gets the permissions of its token, or of the user anonymous.
+      return true; // The request gets the permissions of its token, or of the user anonymous.
     }
-    if (exchange.identity().replacesCertificate()) {
-      return; // A token of a user also proves that the client belongs to the cluster.
-    }
-    ErrorFormat format = errorFormats.apply(path);
-    if (format != null) {
-      exchange.response().errorsAs(format);
-    }
+    // A token of a user also proves that the client belongs to the cluster.
+    return exchange.identity().replacesCertificate();
+  }
+
+  /** Returns the error for a request that is not admitted, and adds its header to the response. */
+  ProblemException refusal(Exchange exchange) {
     exchange.with(HttpHeaderNames.WWW_AUTHENTICATE, CHALLENGE);
-    throw new ProblemException(
-        Problem.of(ProblemCode.CERTIFICATE_REQUIRED, detail(exchange, client)));
+    return new ProblemException(
+        Problem.of(ProblemCode.CERTIFICATE_REQUIRED, detail(exchange, exchange.client())));
   }
 
   private static String detail(Exchange exchange, ClientIdentity client) {

@@ -43,23 +43,26 @@ public final class OriginCheck {
   }
 
   /**
-   * Throws {@link ProblemException} for a request without credentials under a foreign host name.
-   * After DNS rebinding, a read has no {@code Origin}. Browsers speak HTTP/2 only with TLS.
+   * False for a request without credentials under a foreign host name. After DNS rebinding, a read
+   * has no {@code Origin}. Browsers speak HTTP/2 only with TLS.
    */
-  void checkHost(Exchange exchange) {
+  boolean admitsHost(Exchange exchange) {
     if (exchange.channel().isHttp2()) {
-      return;
+      return true;
     }
     String host = hostOf(lower(exchange.channel().authority()));
-    if (!host.isEmpty()
-        && !isThisNode(host)
-        && !isAllowed(host)
-        && !exchange.identity().hasCredentials()) {
-      throw refusal(
-          "the header Host does not name this node, so a web page may have sent the request: use"
-              + " the node's address, send a token, or start the node with --allow-origin and the"
-              + " URL that you use");
-    }
+    return host.isEmpty()
+        || isThisNode(host)
+        || isAllowed(host)
+        || exchange.identity().hasCredentials();
+  }
+
+  /** The error if {@link #admitsHost} is false. */
+  static ProblemException foreignHost() {
+    return refusal(
+        "the header Host does not name this node, so a web page may have sent the request: use"
+            + " the node's address, send a token, or start the node with --allow-origin and the"
+            + " URL that you use");
   }
 
   private boolean isAllowed(String host) {

@@ -1,17 +1,17 @@
 package io.lockstep.frontend.dispatch;
 
 import io.lockstep.frontend.request.RecoveryProblem;
+import io.lockstep.frontend.server.AccessControl;
 import io.lockstep.frontend.server.ErrorFormat;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.server.HttpLoop;
 import io.lockstep.frontend.server.ServerContext;
+import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.raft.RecoveryStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +43,7 @@ public final class RecoveryGate {
   /** The limits on connections and streams bound this list. */
   private List<Waiting> waiting = new ArrayList<>();
 
-  private record Waiting(
-      Exchange exchange, long sinceNanos, long patienceNanos, BooleanSupplier then) {}
+  private record Waiting(Exchange exchange, long sinceNanos, long patienceNanos, Runnable then) {}
 
   /**
    * Creates the gate of {@code loop}.
@@ -82,13 +81,42 @@ public final class RecoveryGate {
   /**
    * Runs {@code then} after the recovery, or refuses the request. Call this before the body is
    * read.
-   *
-   * @param then returns true if it delays the request further, and will resume its body itself
    */
-  void delay(Exchange exchange, BooleanSupplier then) {
+  void delay(Exchange exchange, Runnable then) {
     long now = parts.nodeInfo().nanoTime();
-    exchange.channel().pause();
     add(new Waiting(exchange, now, (exchange.deadlineNanos(0) - now) / 2, then));
+    exchange.pauseBody();
+  }
+
+  /**
+   * For a client that the present state does not admit: runs {@code then} when no newer state can
+   * admit it, or responds with an error that clients retry. Call this before the body is read.
+   */
+  void whenUsersAreKnown(Exchange exchange, Runnable then) {
+    useErrorFormat(exchange);
+    AccessControl access = parts.access();
+    RecoveryStatus status = parts.recovery();
+    if (access == null) {
+      exchange.closeAfterAnswer(); // The server of a starting node can stop at any moment.
+      exchange.problem(RecoveryProblem.credentialsUnchecked());
+    } else if (!status.isDone()) {
+      refuse(exchange, status);
+    } else if (dependsOnNewerState(exchange, access)) {
+      access.whenCurrentBeforeBody(exchange, then);
+    } else {
+      then.run();
+    }
+  }
+
+  /**
+   * A token may be newer than the state of any follower. A client without a certificate passes once
+   * permissions are enforced, which may have begun while this node was down.
+   */
+  private boolean dependsOnNewerState(Exchange exchange, AccessControl access) {
+    return exchange.identity().authorization() != null
+        || parts.tls() != null
+            && exchange.client() instanceof ClientIdentity.Anonymous
+            && !access.isConfirmed();
   }
 
   private void add(Waiting request) {
@@ -118,29 +146,25 @@ public final class RecoveryGate {
 
   private void finish(Waiting request, RecoveryStatus status) {
     Exchange exchange = request.exchange();
-    AtomicBoolean delayed = new AtomicBoolean();
     if (!exchange.isOver()) {
-      exchange.run(
-          blocks(exchange, status)
-              ? () -> refuse(exchange, status)
-              : () -> delayed.set(request.then().getAsBoolean()));
+      exchange.run(blocks(exchange, status) ? () -> refuse(exchange, status) : request.then());
     }
-    if (!delayed.get()) {
-      exchange.channel().resume();
-    }
+    exchange.resumeBody();
   }
 
   private void refuse(Exchange exchange, RecoveryStatus status) {
+    useErrorFormat(exchange);
+    if (RequestDispatcher.wantsEvents(exchange)) {
+      exchange.channel().cut();
+    } else {
+      exchange.problem(status.isDone() ? RecoveryProblem.loading() : RecoveryProblem.of(status));
+    }
+  }
+
+  private void useErrorFormat(Exchange exchange) {
     ErrorFormat format = errorFormats.apply(exchange.target().path());
     if (format != null) {
       exchange.response().errorsAs(format);
-    }
-    if (!status.isDone()) {
-      exchange.problem(RecoveryProblem.of(status));
-    } else if (RequestDispatcher.wantsEvents(exchange)) {
-      exchange.channel().cut();
-    } else {
-      exchange.problem(RecoveryProblem.loading());
     }
   }
 }

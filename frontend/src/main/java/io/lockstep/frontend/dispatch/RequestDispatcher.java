@@ -11,6 +11,7 @@ import io.lockstep.frontend.connection.RequestDefect;
 import io.lockstep.frontend.request.HeaderNames;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.frontend.resource.Router;
 import io.lockstep.frontend.server.AccessControl;
 import io.lockstep.frontend.server.Connection;
@@ -194,7 +195,7 @@ public final class RequestDispatcher {
           Problem.of(
               ProblemCode.HTTPS_REQUIRED,
               "this port speaks TLS: begin the URL with https://, and send a client certificate"));
-    } else if (connection.isClosing() && wantsEvents(exchange)) {
+    } else if ((connection.isClosing() || parts.access() == null) && wantsEvents(exchange)) {
       exchange.channel().cut();
     } else if (connection.isClosing()) {
       exchange.problem(
@@ -209,9 +210,9 @@ public final class RequestDispatcher {
   }
 
   /**
-   * Whether the client wants server-sent events. When this node stops or loads, such a client gets
-   * no response: the EventSource of a browser reconnects after its connection ends, but never after
-   * a response with status 503.
+   * Whether the client wants server-sent events. When this node starts, stops or loads, such a
+   * client gets no response: the EventSource of a browser reconnects after its connection ends, but
+   * never after a response with status 503.
    */
   static boolean wantsEvents(Exchange exchange) {
     return exchange.headers(HttpHeaders.ACCEPT).stream()
@@ -249,25 +250,51 @@ public final class RequestDispatcher {
     if (cors.answerPreflight(exchange)) {
       return;
     }
-    AccessControl access = parts.access();
-    if (access == null) {
-      route(exchange);
-    } else if (recovery.blocks(exchange)) {
-      recovery.delay(
-          exchange,
-          () -> access.authenticator().whenIssuerKeyIsRead(exchange, () -> route(exchange)));
+    if (recovery.blocks(exchange)) {
+      recovery.delay(exchange, () -> authenticate(exchange));
     } else {
-      access.authenticator().whenIssuerKeyIsRead(exchange, () -> route(exchange));
+      authenticate(exchange);
     }
   }
 
-  private void route(Exchange exchange) {
-    if (parts.tls() != null) {
-      certificates.check(exchange);
-    } else if (parts.isLocal()) {
-      origins.checkHost(exchange);
+  private void authenticate(Exchange exchange) {
+    AccessControl access = parts.access();
+    if (access == null) {
+      admit(exchange);
+    } else {
+      access.authenticator().whenIssuerKeyIsRead(exchange, () -> admit(exchange));
     }
-    if (!exchange.isRead()) {
+  }
+
+  /** A client takes a refusal as final, so only a node that knows the users sends one. */
+  private void admit(Exchange exchange) {
+    if (isAdmitted(exchange)) {
+      route(exchange);
+    } else {
+      recovery.whenUsersAreKnown(exchange, () -> admitOrRefuse(exchange));
+    }
+  }
+
+  private void admitOrRefuse(Exchange exchange) {
+    exchange.identity().identifyAgain();
+    if (isAdmitted(exchange)) {
+      route(exchange);
+    } else if (exchange.identity().get().isUnverified()) {
+      exchange.problem(RecoveryProblem.credentialsUnchecked());
+    } else {
+      throw parts.tls() != null ? certificates.refusal(exchange) : OriginCheck.foreignHost();
+    }
+  }
+
+  private boolean isAdmitted(Exchange exchange) {
+    return parts.tls() != null
+        ? certificates.admits(exchange)
+        : !parts.isLocal() || origins.admitsHost(exchange);
+  }
+
+  private void route(Exchange exchange) {
+    // A starting node writes nothing, and does not know its announced name yet.
+    if (!exchange.isRead() && parts.access() != null) {
       origins.check(exchange);
     }
     router.serve(exchange);

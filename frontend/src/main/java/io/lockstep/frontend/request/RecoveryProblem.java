@@ -10,6 +10,8 @@ public final class RecoveryProblem {
   private static final String ADVICE =
       ": retry, use another node, or use admin.sock in its data directory";
 
+  private static final String RETRY = ": retry, or use another node. This node's log has the cause";
+
   /** Says what a node does while {@code KvView.isUnloaded}. */
   public static final String LOADING = "this node is loading a snapshot";
 
@@ -34,9 +36,20 @@ public final class RecoveryProblem {
         .retryAfter(Problems.jittered());
   }
 
+  /** Replaces a refusal while the node lacks the users or keys. It tells a stranger nothing. */
+  public static Problem credentialsUnchecked() {
+    return credentialsUnchecked("this node cannot check credentials yet");
+  }
+
+  /** As {@link #credentialsUnchecked()}, with a cause that the client may know. */
+  public static Problem credentialsUnchecked(String cause) {
+    return Problem.of(ProblemCode.NO_LEADER, cause + RETRY).retryAfter(Problems.jittered());
+  }
+
   /** Whether this class has created {@code problem}. */
   public static boolean matches(Problem problem) {
     return problem.detail().contains(ADVICE)
+        || problem.detail().endsWith(RETRY)
         || problem.detail().startsWith(LOADING)
         || problem.detail().startsWith(BEHIND)
         || problem.detail().equals(RecoveryStatus.MIGRATING.reason())

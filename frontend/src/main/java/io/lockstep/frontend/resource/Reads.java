@@ -65,12 +65,17 @@ public final class Reads {
    */
   public void read(
       Exchange exchange, Consistency wanted, long atRevision, Need need, Reading reading) {
-    readChecked(exchange, wanted, atRevision, checked(wanted, List.of(need), reading));
+    readChecked(
+        exchange,
+        wanted,
+        atRevision,
+        checked(wanted, List.of(new AccessCheck.ForNeed(need)), reading));
   }
 
   /** As {@link #read}, for a request that needs several permissions. */
   public void read(Exchange exchange, Consistency wanted, List<Need> needs, Reading reading) {
-    readChecked(exchange, wanted, 0, checked(wanted, needs, reading));
+    List<AccessCheck> checks = needs.stream().<AccessCheck>map(AccessCheck.ForNeed::new).toList();
+    readChecked(exchange, wanted, 0, checked(wanted, checks, reading));
   }
 
   /**
@@ -79,13 +84,7 @@ public final class Reads {
    */
   public void readOwn(Exchange exchange, Consistency wanted, Reading reading) {
     readChecked(
-        exchange,
-        wanted,
-        0,
-        (x, view) -> {
-          x.access().require(view, new AccessCheck.ForAnyUser());
-          reading.read(x, view);
-        });
+        exchange, wanted, 0, checked(wanted, List.of(new AccessCheck.ForAnyUser()), reading));
   }
 
   /** As {@link #read}, for a response that every client may see. */
@@ -124,22 +123,22 @@ public final class Reads {
    * before the permission was granted. So if the check fails, such a read is repeated as a
    * linearizable read.
    */
-  private Reading checked(Consistency wanted, List<Need> needs, Reading reading) {
+  private Reading checked(Consistency wanted, List<AccessCheck> checks, Reading reading) {
     return (exchange, view) -> {
       boolean weak = !(wanted instanceof Consistency.Linearizable);
-      if (weak && needs.stream().anyMatch(need -> isRefused(exchange, view, need))) {
+      if (weak && checks.stream().anyMatch(check -> isRefused(exchange, view, check))) {
         exchange.identity().identifyAgain();
         Consistency current = new Consistency.Linearizable();
-        readChecked(exchange, current, 0, checked(current, needs, reading));
+        readChecked(exchange, current, 0, checked(current, checks, reading));
       } else {
-        needs.forEach(need -> exchange.access().require(view, new AccessCheck.ForNeed(need)));
+        checks.forEach(check -> exchange.access().require(view, check));
         reading.read(exchange, view);
       }
     };
   }
 
-  private boolean isRefused(Exchange exchange, KvView view, Need need) {
-    return permissions.isRefused(exchange.identity(), view, new AccessCheck.ForNeed(need));
+  private boolean isRefused(Exchange exchange, KvView view, AccessCheck check) {
+    return permissions.isRefused(exchange.identity(), view, check);
   }
 
   /**

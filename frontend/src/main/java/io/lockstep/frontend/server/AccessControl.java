@@ -7,6 +7,7 @@ import io.lockstep.frontend.auth.TokenVerifier;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.request.Problems;
 import io.lockstep.kv.KvView;
+import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.RequestRefusal;
@@ -84,8 +85,20 @@ public final class AccessControl {
     return coordinator.view().access().mode().enforces();
   }
 
+  /**
+   * Whether a leader has confirmed this node's state since its start. Until then, the state may
+   * lack users, tokens and permissions of any age. Call this before {@link #view}.
+   */
+  public boolean isConfirmed() {
+    return coordinator.status().confirmedAtNanos() != RaftStatus.NEVER;
+  }
+
   /** Runs {@code then} when this node has confirmed that its state is current. */
   void whenCurrent(Exchange exchange, Runnable then) {
+    whenCurrent(exchange, then, () -> {});
+  }
+
+  private void whenCurrent(Exchange exchange, Runnable then, Runnable atLast) {
     coordinator.read(
         exchange.deadlineNanos(0),
         new ReadTask(exchange) {
@@ -96,6 +109,17 @@ public final class AccessControl {
             }
             then.run();
           }
+
+          @Override
+          protected void ended() {
+            atLast.run();
+          }
         });
+  }
+
+  /** Holds back the body, confirms that this node's state is current, and runs {@code then}. */
+  public void whenCurrentBeforeBody(Exchange exchange, Runnable then) {
+    whenCurrent(exchange, then, exchange::resumeBody);
+    exchange.pauseBody(); // Not earlier, because an invalid timeout throws.
   }
 }

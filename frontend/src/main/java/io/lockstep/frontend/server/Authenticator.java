@@ -62,6 +62,7 @@ public final class Authenticator {
   private static Caller identify(TokenVerifier.@Nullable Verdict verdict) {
     return switch (verdict) {
       case null -> Caller.UNKNOWN;
+      case TokenVerifier.KeysMissing _ -> Caller.UNVERIFIED;
       case TokenVerifier.Refused(String reason) -> Caller.refused(reason);
       case TokenVerifier.Verified(String user, long untilMillis) ->
           Principal.isValidName(user) && !user.equals(Principal.NODES)
@@ -83,12 +84,9 @@ public final class Authenticator {
     }
   }
 
-  /**
-   * Runs {@code then} when this node has the key to verify the client's token, or gives up. Returns
-   * whether the request waits.
-   */
-  public boolean whenIssuerKeyIsRead(Exchange exchange, Runnable then) {
-    return IssuerKeyWait.run(exchange, otherTokens, then);
+  /** Runs {@code then} when this node has the key to verify the client's token, or gives up. */
+  public void whenIssuerKeyIsRead(Exchange exchange, Runnable then) {
+    IssuerKeyWait.run(exchange, otherTokens, then);
   }
 
   /** Says why a client without a refused token is not known. */

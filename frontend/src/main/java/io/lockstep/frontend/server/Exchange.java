@@ -54,6 +54,7 @@ public final class Exchange {
   private boolean over;
   private boolean waitsForClients;
   private long timeoutDelayNanos;
+  private int bodyPauses;
   private long commitMillis;
   private @Nullable Runnable onDisconnect;
   private @Nullable Runnable onDismissal;
@@ -214,6 +215,19 @@ public final class Exchange {
     respond.run();
     if (action != null) {
       action.run();
+    }
+  }
+
+  /** Holds back the body until each call of this method has its {@link #resumeBody}. */
+  public void pauseBody() {
+    if (bodyPauses++ == 0) {
+      channel().pause();
+    }
+  }
+
+  public void resumeBody() {
+    if (--bodyPauses == 0) {
+      channel().resume();
     }
   }
 

@@ -19,27 +19,25 @@ final class IssuerKeyWait {
    * Call this before the body is read.
    *
    * @param tokens null if there is no external issuer
-   * @return whether the request waits
    */
-  static boolean run(Exchange exchange, @Nullable TokenVerifier tokens, Runnable then) {
+  static void run(Exchange exchange, @Nullable TokenVerifier tokens, Runnable then) {
     String header = tokens == null ? null : exchange.identity().authorization();
     String token = header == null ? null : BearerToken.textOf(header);
     CompletionStage<?> fetch =
         tokens == null || token == null ? null : tokens.fetchMissingKey(token);
     if (fetch == null) {
       then.run();
-      return false;
+      return;
     }
     long leftNanos = exchange.deadlineNanos(0) - exchange.serverContext().nodeInfo().nanoTime();
-    exchange.channel().pause();
+    exchange.pauseBody();
     Future.fromCompletionStage(fetch, exchange.loop().context())
         .timeout(Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos / 2)), TimeUnit.MILLISECONDS)
         .onComplete(_ -> {
           if (!exchange.isOver()) {
             exchange.run(then);
           }
-          exchange.channel().resume();
+          exchange.resumeBody();
         });
-    return true;
   }
 }

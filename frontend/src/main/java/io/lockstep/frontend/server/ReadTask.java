@@ -36,9 +36,14 @@ public abstract class ReadTask extends LoopTask implements ReadCallback {
   @Override
   protected final void run() {
     if (!exchange.isOver()) {
+      exchange.identity().identifyAgainIfRefused(); // The newer state may have the token.
       exchange.run(() -> answered(refusal));
     }
+    ended();
   }
+
+  /** Called on the loop at last, also if the client no longer waits. */
+  protected void ended() {}
 
   /** Called on the loop if the client is still waiting. {@code refused} is null on success. */
   protected abstract void answered(@Nullable RequestRefusal refused);

@@ -7,6 +7,7 @@ import io.lockstep.frontend.request.HeaderNames;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.frontend.request.RequestOutcome;
 import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
@@ -15,7 +16,6 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
-import io.lockstep.raft.RaftStatus;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.RequestRefusal;
 import io.vertx.core.http.HttpHeaders;
@@ -83,6 +83,13 @@ public final class RequestIdentity implements Supplier<Caller> {
     caller = null;
   }
 
+  /** As {@link #identifyAgain}, but only if this node has refused the client's token. */
+  void identifyAgainIfRefused() {
+    if (caller != null && caller.hasUnknownToken()) {
+      identifyAgain();
+    }
+  }
+
   /**
    * Whether this node can be sure of the client's identity. If not, it must catch up first. A node
    * that has just started may not know any users yet.
@@ -92,8 +99,7 @@ public final class RequestIdentity implements Supplier<Caller> {
     boolean hasToken = authorization() != null;
     return client.isAuthenticated()
         || !hasToken
-        || !client.hasUnknownToken()
-            && control().coordinator().status().confirmedAtNanos() != RaftStatus.NEVER;
+        || !client.hasUnknownToken() && control().isConfirmed();
   }
 
   /** Whether this client needs a permission for each request. */
@@ -203,6 +209,9 @@ public final class RequestIdentity implements Supplier<Caller> {
   /** The error for a client without valid credentials. */
   Problem unauthenticated(KvView view) {
     String refusal = tokenRefusal(view);
+    if (refusal != null && get().isUnverified()) {
+      return RecoveryProblem.credentialsUnchecked(refusal);
+    }
     Problem problem =
         Problem.of(
             ProblemCode.UNAUTHENTICATED,

@@ -2,6 +2,7 @@ package io.lockstep.frontend.server;
 
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.RecoveryProblem;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -182,7 +183,8 @@ public final class ResponseStream {
       exchange.cancel(() -> exchange.problem(reason));
       return;
     }
-    if (deniedFrame == null || insideFrame) {
+    // A client takes the frame as final, but reconnects after a cut.
+    if (deniedFrame == null || insideFrame || RecoveryProblem.matches(reason)) {
       exchange.channel().cut();
       return;
     }

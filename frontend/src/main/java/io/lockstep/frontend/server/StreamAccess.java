@@ -3,6 +3,7 @@ package io.lockstep.frontend.server;
 import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.frontend.auth.Caller;
 import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.frontend.request.RequestOutcome;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
@@ -120,8 +121,11 @@ public final class StreamAccess {
     if (control == null || exchange.isOver() || stream == null && !exchange.isWaiting()) {
       return true;
     }
-    Problem refusal = revoked ? null : refusal(control.view());
-    if (refusal != null) {
+    boolean isConfirmed = control.isConfirmed();
+    Problem found = revoked ? null : refusal(control.view());
+    if (found != null) {
+      // A node that catches up after its start passes through states that are long outdated.
+      Problem refusal = isConfirmed ? found : RecoveryProblem.credentialsUnchecked();
       revoked = true;
       if (stream != null) {
         stream.deny(refusal);

@@ -183,8 +183,7 @@ final class JwtVerifier implements TokenVerifier {
       return null;
     }
     if (present == null) {
-      return new Refused(
-          "this node has not read the keys of the token's issuer yet: retry, or see its log");
+      return new KeysMissing();
     }
     Verdict verdict = verify(signed, present.published().usable(), wallMillis);
     if (verdict instanceof Verified fresh) {

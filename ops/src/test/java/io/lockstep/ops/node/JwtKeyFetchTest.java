@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.frontend.auth.TokenVerifier.KeysMissing;
 import io.lockstep.frontend.auth.TokenVerifier.Refused;
 import io.lockstep.frontend.auth.TokenVerifier.Verified;
 import io.lockstep.ops.node.MockIssuer.TokenKey;
@@ -55,9 +56,7 @@ class JwtKeyFetchTest {
   void startDoesNotWaitForAStalledIssuer() throws Exception {
     issuer.stall();
     JwtVerifier verifier = JwtVerifier.open(issuer.options(), nanos::get, NO_TIMEOUT);
-    String reason =
-        assertInstanceOf(Refused.class, verifier.verify(token, currentTimeMillis())).reason();
-    assertTrue(reason.contains("has not read the keys"), reason);
+    assertInstanceOf(KeysMissing.class, verifier.verify(token, currentTimeMillis()));
     CompletableFuture<?> fetch = verifier.fetchMissingKey(token);
     assertFalse(fetch.isDone());
     issuer.resume();
