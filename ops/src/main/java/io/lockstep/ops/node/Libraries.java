@@ -42,7 +42,7 @@ public final class Libraries {
 
   private static void initialize() {
     // This also initializes the JDK's linker for C functions.
-    BackgroundPriority.lowerCompiler();
+    CompilerPriority.lower();
     var _ = LoggerFactory.getILoggerFactory();
     var _ = Transport.nativeTransport();
   }

@@ -145,6 +145,7 @@ final class NodeAssembly {
     Coordinator coordinator =
         coordinator(identity, members, raft, machine, transport, threads, keys, host);
     published.set(coordinator::published);
+    priority.endWhen(() -> raft.status().membership().isMember(config.id()));
     // 4. Serve clients on the port that has answered that the node is starting.
     Runnable startRaft = () -> start(threads, coordinator, raft, transport);
     HttpService http = port.serve(coordinator, metrics, members, keys.ring(), checks, startRaft);
@@ -156,16 +157,7 @@ final class NodeAssembly {
     checks.signingKeys(keys, machine, config);
     stalls.start(http::describeRequestOn);
     return new RunningNode(
-        vertx,
-        directory,
-        transport,
-        threads,
-        raft,
-        http,
-        coordinator,
-        port.audit(),
-        priority,
-        checks);
+        vertx, directory, transport, threads, raft, http, coordinator, port.audit(), checks);
   }
 
   /** The transport needs the membership, so the log must be read first. */

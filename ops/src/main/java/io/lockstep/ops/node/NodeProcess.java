@@ -138,7 +138,7 @@ public final class NodeProcess {
     if (files != null) {
       LOG.warn("{}", files.describe(config.id()));
     }
-    BackgroundPriority.lowerCompiler();
+    CompilerPriority.lower();
     RunningNode parts = NodeAssembly.assemble(config, service);
     service.assembled(parts);
     running = parts;
@@ -170,7 +170,6 @@ public final class NodeProcess {
     while (!ready.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       checkMembership(parts);
     }
-    parts.priority().end();
   }
 
   private void checkMembership(RunningNode parts) throws StartupException {

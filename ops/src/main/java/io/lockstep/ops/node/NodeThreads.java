@@ -60,9 +60,7 @@ final class NodeThreads {
     log.start();
     apply.start();
     snapshots.start();
-    snapshots.execute(BackgroundPriority::lower);
     transfers.start();
-    transfers.execute(BackgroundPriority::lower);
     service.start();
   }
 
@@ -93,7 +91,7 @@ final class NodeThreads {
     return new CountingStateMachine<>(machine, applyTurns);
   }
 
-  /** Takes snapshots and hashes the state, with low priority. */
+  /** Takes snapshots and hashes the state. Large writes can wait for it. */
   ThreadLoop snapshots() {
     return snapshots;
   }

@@ -23,7 +23,6 @@ record RunningNode(
     HttpService http,
     Coordinator coordinator,
     @Nullable AuditFile audit,
-    StartupPriority priority,
     PeriodicChecks checks)
     implements NodeStop.Parts {
   @Override

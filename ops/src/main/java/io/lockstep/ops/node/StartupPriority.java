@@ -6,17 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives this process the lowest priority while its node joins a cluster, because no client depends
- * on that node yet. The low priority ends when the node is ready, after a minute, or when the
- * process gets too little processor time. This class does nothing if the process is not permitted
- * to restore its priority; see {@link SchedulingPolicy}.
+ * Gives this process the lowest priority while its node joins a cluster, because nobody waits for
+ * that node yet. The low priority ends before the node can become a voter, after a minute, or when
+ * the process gets too little processor time. This class does nothing if the process is not
+ * permitted to restore its priority; see {@link SchedulingPolicy}.
  */
 final class StartupPriority {
   private static final Logger LOG = LoggerFactory.getLogger(StartupPriority.class);
@@ -24,10 +24,12 @@ final class StartupPriority {
   /** The low priority ends if the process uses less than this share of one core in an interval. */
   private static final double CORE_SHARE_MIN = 0.15;
 
-  private final CountDownLatch ready = new CountDownLatch(1);
+  private static final long POLL_MILLIS = 5;
+
   private final Duration longest;
   private final Duration interval;
   private final LongSupplier processorNanos;
+  private volatile BooleanSupplier isListed = () -> false;
 
   StartupPriority() {
     this(Duration.ofMinutes(1), Duration.ofSeconds(2), StartupPriority::processorNanos);
@@ -61,9 +63,15 @@ final class StartupPriority {
     }
   }
 
-  /** Signals that the node is ready. Callable from any thread, even if {@link #begin} never ran. */
-  void end() {
-    ready.countDown();
+  /**
+   * Ends the low priority as soon as the node's own log lists it as a member. Once the node has
+   * acknowledged that entry, the leader may promote it, and commits then wait for it. Callable from
+   * any thread, even if {@link #begin} never ran.
+   *
+   * @param isListed is polled by the thread that has kept its priority, since others may starve
+   */
+  void endWhen(BooleanSupplier isListed) {
+    this.isListed = isListed;
   }
 
   private void lowerUntilEnd(SchedulingPolicy policy) {
@@ -85,15 +93,19 @@ final class StartupPriority {
   }
 
   /**
-   * Waits until the node is ready or a limit is reached, and returns the reason. It measures
+   * Waits until the node is listed or a limit is reached, and returns the reason. It measures
    * processor time, because on a busy host a sleeping thread wakes up in time while working threads
    * starve.
    */
   private String awaitEnd(long begin) throws InterruptedException {
     long last = System.nanoTime();
     long usedBefore = processorNanos.getAsLong();
-    while (!ready.await(interval.toNanos(), TimeUnit.NANOSECONDS)) {
+    while (!isListed.getAsBoolean()) {
+      Thread.sleep(POLL_MILLIS);
       long now = System.nanoTime();
+      if (now - last < interval.toNanos()) {
+        continue;
+      }
       long used = processorNanos.getAsLong();
       if (used - usedBefore < CORE_SHARE_MIN * (now - last)) {
         return "the node used almost no processor time";
@@ -104,7 +116,7 @@ final class StartupPriority {
       last = now;
       usedBefore = used;
     }
-    return "the node was ready";
+    return "the node had caught up";
   }
 
   /** Whether this process may restore the priority. A temporary thread tries this on itself. */

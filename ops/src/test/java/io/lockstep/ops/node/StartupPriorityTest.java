@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,19 +50,16 @@ class StartupPriorityTest {
   }
 
   @Test
-  void aNodeThatGetsProcessorTimeHasALowPriorityUntilItIsReady() {
+  void aNodeThatGetsProcessorTimeHasALowPriorityUntilItsLogListsIt() {
     List<Integer> seen = new CopyOnWriteArrayList<>();
-    AtomicReference<StartupPriority> priority = new AtomicReference<>();
     LongSupplier wholeCore =
         () -> {
           seen.add(Collections.frequency(policies(), SchedulingPolicy.USUAL));
-          if (seen.size() == 3) {
-            priority.get().end();
-          }
           return seen.size() * EVER.toNanos();
         };
-    priority.set(create(EVER, INTERVAL, wholeCore));
-    run(priority.get());
+    StartupPriority priority = create(EVER, INTERVAL, wholeCore);
+    priority.endWhen(() -> seen.size() == 3);
+    run(priority);
     assertEquals(List.of(1, 1, 1), seen, "the threads with the usual priority at each measurement");
   }
 
@@ -80,9 +76,9 @@ class StartupPriorityTest {
   }
 
   @Test
-  void thePriorityIsRestoredIfTheNodeIsReadyAtOnce() {
+  void thePriorityIsRestoredIfTheNodeIsListedAtOnce() {
     StartupPriority priority = create(EVER, EVER, () -> 0);
-    priority.end();
+    priority.endWhen(() -> true);
     run(priority);
   }
 

@@ -11,19 +11,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Lowers the priority of threads that run long background tasks. Java's own thread priorities have
- * no effect on Linux without privileges; lowering the priority with setpriority(2) needs none. On
- * other systems, this class does nothing.
+ * Lowers the priority of the optimizing JIT compiler, for whose results no thread waits. Java's own
+ * thread priorities have no effect on Linux without privileges; lowering the priority with
+ * setpriority(2) needs none. On other systems, this class does nothing.
  */
-final class BackgroundPriority {
-  /** Added to the nice value. Under full load, such a thread gets a tenth of the usual time. */
-  private static final int NICENESS = 10;
-
+final class CompilerPriority {
   /**
    * Added to the nice value of JIT compiler threads. A node that has just started then serves
    * requests first, and compiles in the gaps between them.
    */
-  private static final int COMPILER_NICENESS = 12;
+  private static final int NICENESS = 12;
 
   /** The thread name of the optimizing compiler, truncated to Linux's limit of 15 characters. */
   private static final String COMPILER = "C2 CompilerThre";
@@ -32,30 +29,20 @@ final class BackgroundPriority {
   private static final int PRIO_PROCESS = 0;
   private static final int CALLING_THREAD = 0;
 
-  private BackgroundPriority() {}
-
-  /**
-   * Permanently lowers the priority of the calling platform thread.
-   *
-   * @return whether this succeeded
-   */
-  static boolean lower() {
-    return lower(List.of(CALLING_THREAD), NICENESS);
-  }
+  private CompilerPriority() {}
 
   /**
    * Permanently lowers the priority of the optimizing compiler.
    *
    * @return whether this succeeded
    */
-  static boolean lowerCompiler() {
+  static boolean lower() {
     try (Stream<Path> threads = Files.list(THREADS)) {
       return lower(
           threads
-              .filter(BackgroundPriority::compiles)
+              .filter(CompilerPriority::compiles)
               .map(thread -> Integer.valueOf(thread.getFileName().toString()))
-              .toList(),
-          COMPILER_NICENESS);
+              .toList());
     } catch (IOException notLinux) {
       return false;
     }
@@ -69,8 +56,8 @@ final class BackgroundPriority {
     }
   }
 
-  /** Sets the nice value of {@code threads} to that of the calling thread plus {@code more}. */
-  private static boolean lower(List<Integer> threads, int more) {
+  /** Sets the nice value of {@code threads} to that of the calling thread plus the niceness. */
+  private static boolean lower(List<Integer> threads) {
     ValueLayout.OfInt number = ValueLayout.JAVA_INT;
     Optional<MethodHandle> get =
         CLibrary.find("getpriority", FunctionDescriptor.of(number, number, number));
@@ -83,7 +70,7 @@ final class BackgroundPriority {
       int own = (int) get.get().invokeExact(PRIO_PROCESS, CALLING_THREAD);
       boolean all = true;
       for (int thread : threads) {
-        all &= (int) set.get().invokeExact(PRIO_PROCESS, thread, own + more) == 0;
+        all &= (int) set.get().invokeExact(PRIO_PROCESS, thread, own + NICENESS) == 0;
       }
       return all;
     } catch (Throwable unexpected) {

@@ -8,31 +8,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Only the intended threads get a lower priority. */
-class BackgroundPriorityTest {
-  @Test
-  @EnabledOnOs(OS.LINUX)
-  void itLowersTheCallingThreadAlone() throws Exception {
-    int before = niceOfThisThread();
-    FutureTask<Integer> lowered =
-        new FutureTask<>(() -> {
-          assertTrue(BackgroundPriority.lower());
-          return niceOfThisThread();
-        });
-    Thread.ofPlatform().start(lowered);
-    assertEquals(Math.min(19, before + 10), lowered.get());
-    assertEquals(before, niceOfThisThread());
-    FutureTask<Integer> other = new FutureTask<>(BackgroundPriorityTest::niceOfThisThread);
-    Thread.ofPlatform().start(other);
-    assertEquals(before, other.get());
-  }
-
+/** Only the optimizing compiler gets a lower priority. */
+class CompilerPriorityTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void itLowersTheCompilerOnly() throws Exception {
@@ -41,30 +23,12 @@ class BackgroundPriorityTest {
     try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
       compilers = threads.filter(thread -> read(thread, "comm").startsWith("C2 Comp")).toList();
     }
-    assertTrue(BackgroundPriority.lowerCompiler());
+    assertTrue(CompilerPriority.lower());
     assertEquals(before, niceOfThisThread());
     List<String> living =
         compilers.stream().map(thread -> read(thread, "stat")).filter(s -> !s.isEmpty()).toList();
     assertFalse(living.isEmpty());
     living.forEach(stat -> assertEquals(Math.min(19, before + 12), nice(stat)));
-  }
-
-  /**
-   * The new priority is relative to that of the calling thread. Otherwise the compiler could get a
-   * higher priority than the node.
-   */
-  @Test
-  @EnabledOnOs(OS.LINUX)
-  void itLowersRelativeToTheCallingThread() throws Exception {
-    int before = niceOfThisThread();
-    FutureTask<Integer> twice =
-        new FutureTask<>(() -> {
-          assertTrue(BackgroundPriority.lower());
-          assertTrue(BackgroundPriority.lower());
-          return niceOfThisThread();
-        });
-    Thread.ofPlatform().start(twice);
-    assertEquals(Math.min(19, before + 20), twice.get());
   }
 
   private static int niceOfThisThread() {
