@@ -10,7 +10,7 @@ updates:
     ignore:
       - dependency-name: 'io.lockstep:*'
   - package-ecosystem: npm
-    directories: [/clients/node, /system-tests/src/test/resources/generated-clients]
+    directories: [/clients/node, /http-api/console-libraries, /system-tests/src/test/resources/generated-clients]
     schedule:
       interval: monthly
     groups:

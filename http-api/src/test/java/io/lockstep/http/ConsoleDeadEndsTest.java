@@ -256,4 +256,36 @@ class ConsoleDeadEndsTest extends ConsoleTestBase {
     enterNameAndValue("entered");
     assertEquals("value", http.get("/v1/tree/nodes/entered").json().get("data").asText());
   }
+
+  @Test
+  void viewThatIsLeftRightAfterTypingIntoItsFilterDoesNotReturn() throws IOException {
+    open("leases");
+    page.awaitLoaded();
+
+    // The field's timer is due at the worst time: right after the field has left the page.
+    String address =
+        browser.run(
+            """
+            new Promise(done => {
+              const field = document.querySelector('input[type=search]');
+              const {setTimeout: set, clearTimeout: clear} = window;
+              const TIMER = -1;
+              let onTimer;
+              window.setTimeout = callback => (onTimer = callback, TIMER);
+              window.clearTimeout = id => id === TIMER ? onTimer = null : clear(id);
+              field.value = 'host=web1';
+              field.dispatchEvent(new Event('input'));
+              window.setTimeout = set;
+              new MutationObserver(() => {
+                if (!field.isConnected) {
+                  onTimer?.();
+                  done(location.hash);
+                }
+              }).observe(document.body, {childList: true, subtree: true});
+              location.hash = '#/overview';
+            })
+            """);
+
+    assertEquals("#/overview", address);
+  }
 }
