@@ -9,10 +9,12 @@ import io.lockstep.raft.sim.Chance;
 import io.lockstep.raft.sim.RunSettings;
 import io.lockstep.raft.sim.ScriptedCluster;
 import io.lockstep.raft.sim.SimCluster;
+import io.lockstep.raft.sim.SimService;
 import io.lockstep.raft.sim.Simulation;
 import io.lockstep.service.RequestRefusal;
 import io.lockstep.service.SubmissionResult;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
 
@@ -40,13 +42,25 @@ public final class ScriptedSystem {
 
   /** Starts the nodes, each with the wall clock that {@code wallClocks} has for its index. */
   ScriptedSystem(RunSettings settings, IntFunction<LongUnaryOperator> wallClocks) {
+    this(settings, wallClocks, services -> new ScriptedCluster<>(settings, services));
+  }
+
+  /** Starts nodes whose logs have segments of this size. */
+  ScriptedSystem(RunSettings settings, int segmentBytes) {
+    this(
+        settings,
+        _ -> WorldClock.of(settings)::millis,
+        services -> new ScriptedCluster<>(settings, services, segmentBytes));
+  }
+
+  private ScriptedSystem(
+      RunSettings settings,
+      IntFunction<LongUnaryOperator> wallClocks,
+      Function<SimService.Factory<AppliedResult>, ScriptedCluster<AppliedResult>> start) {
     Witness witness = new Witness(new SafetyRules());
     script =
-        new ScriptedCluster<>(
-            settings,
-            node ->
-                new SystemService(
-                    node, null, settings, witness, "", wallClocks.apply(node.index())));
+        start.apply(node ->
+            new SystemService(node, null, settings, witness, "", wallClocks.apply(node.index())));
     cluster = script.cluster();
     simulation = cluster.simulation();
     observed = new SimulatedSystem(cluster, witness);

@@ -82,6 +82,12 @@ public sealed interface Input {
    */
   record SnapshotStored(SnapshotMeta meta, boolean tooManySegments) implements Input {}
 
+  /**
+   * The disk has no space for further segments. The log should drop all entries that the newest
+   * snapshot covers, even if a follower needs them.
+   */
+  record DiskShort() implements Input {}
+
   /** A snapshot from this authenticated peer is complete and durable, but not installed. */
   record SnapshotReceived(NodeId from, long term, SnapshotMeta meta) implements Input {}
 

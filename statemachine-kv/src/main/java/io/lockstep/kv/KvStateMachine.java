@@ -105,6 +105,12 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     return new KvSnapshot(state);
   }
 
+  /** The quota counts each object with its overhead in the heap, which a snapshot lacks. */
+  @Override
+  public long snapshotBytesMax() {
+    return state.usedBytes();
+  }
+
   @Override
   public StateHash hash() {
     return new StateDigest(state);

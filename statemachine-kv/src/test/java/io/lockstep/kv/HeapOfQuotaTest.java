@@ -8,6 +8,7 @@ import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.job.JobTable;
 import io.lockstep.kv.snapshot.Chunks;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.lang.management.ManagementFactory;
@@ -86,6 +87,7 @@ class HeapOfQuotaTest {
     double charge = (double) kept.getFirst().view().usedBytes();
     kept.add(Chunks.restored(Chunks.of(kept.getFirst().snapshot())));
     assertEquals(kept.getFirst().view().usedBytes(), kept.getLast().view().usedBytes());
+    assertSnapshotFitsItsEstimate(shape, kept.getFirst());
     long both = liveBytes();
     kept.removeFirst();
     long one = liveBytes();
@@ -100,6 +102,13 @@ class HeapOfQuotaTest {
         running,
         restarted);
     return Math.max(running, restarted);
+  }
+
+  /** The log leaves this much space on its disk. */
+  private static void assertSnapshotFitsItsEstimate(
+      StateShapes.Shape shape, KvStateMachine machine) {
+    long bytes = Chunks.of(machine).stream().mapToLong(Bytes::length).sum();
+    assertTrue(bytes <= machine.snapshotBytesMax(), shape.name() + ": a snapshot of " + bytes);
   }
 
   /** Fills half of the quota, overwrites the objects, and then fills the rest. */

@@ -62,6 +62,11 @@ public final class CountingStateMachine<R> implements StateMachine<R> {
   }
 
   @Override
+  public long snapshotBytesMax() {
+    return machine.snapshotBytesMax();
+  }
+
+  @Override
   public StateHash hash() {
     return machine.hash();
   }

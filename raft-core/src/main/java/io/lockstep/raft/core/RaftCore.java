@@ -80,6 +80,7 @@ public class RaftCore {
       }
       case Input.SnapshotStored stored ->
           member.snapshots.stored(stored.meta(), stored.tooManySegments(), role().wantedFrom());
+      case Input.DiskShort _ -> member.snapshots.diskShort();
       case Input.SnapshotReceived received -> snapshotReceived(received);
       case Input.SnapshotSent sent -> snapshotSent(sent);
       case Input.SnapshotRestored restored -> snapshotRestored(restored);

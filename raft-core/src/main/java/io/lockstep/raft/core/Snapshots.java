@@ -73,6 +73,22 @@ class Snapshots {
   }
 
   /**
+   * Compacts the log up to the newest snapshot. The disk is asked even if the log begins there
+   * already, because it may have kept a segment that was the current one then.
+   */
+  void diskShort() {
+    if (restoring != null) {
+      return;
+    }
+    long firstKept = Math.min(log.snapshotIndex(), log.flushed()) + 1;
+    if (firstKept > log.start().index() + 1) {
+      log.compactTo(firstKept);
+      sizes.compacted();
+    }
+    outbox.add(new Effect.CompactLog(firstKept));
+  }
+
+  /**
    * The first index to keep if no follower needs an earlier one. The kept entries need not be in
    * memory: a leader reads them from its disk.
    */

@@ -51,6 +51,11 @@ public abstract class DirectorySegmentStore implements SegmentStore {
   }
 
   @Override
+  public final long freeBytes() throws IOException {
+    return disk.usableBytes(root);
+  }
+
+  @Override
   public final boolean keepsBlocks() {
     return !copyOnWrite;
   }
@@ -60,7 +65,7 @@ public abstract class DirectorySegmentStore implements SegmentStore {
     if (!copyOnWrite) {
       return Room.AMPLE;
     }
-    long usable = disk.usableBytes(root);
+    long usable = freeBytes();
     return usable < COPY_ON_WRITE_RESERVE_BYTES
         ? Room.NONE
         : usable < 2 * COPY_ON_WRITE_RESERVE_BYTES ? Room.RESERVE : Room.AMPLE;

@@ -20,7 +20,7 @@ final class SegmentDeletions {
   private final Queue<Long> numbers = new ConcurrentLinkedQueue<>();
   private final AtomicInteger pending = new AtomicInteger();
 
-  /** A deletion takes the permit while it runs, and {@link #stop} takes it for good. */
+  /** A deletion takes the permit while it runs. */
   private final Semaphore permit = new Semaphore(1);
 
   private volatile @Nullable IOException failure;
@@ -47,31 +47,47 @@ final class SegmentDeletions {
     }
   }
 
+  /** Deletes the waiting segments on this thread, so that their space is free. */
+  void finish() throws IOException {
+    permit.acquireUninterruptibly();
+    try {
+      while (failure == null && !numbers.isEmpty()) {
+        deleteOldest();
+      }
+    } finally {
+      permit.release();
+    }
+    check();
+  }
+
   /** Waits for the running deletion. The other segments stay until a later compaction. */
   void stop() {
-    if (!stopped) {
-      stopped = true;
-      permit.acquireUninterruptibly();
-    }
+    stopped = true;
+    permit.acquireUninterruptibly();
+    permit.release();
   }
 
   private void deleteNext() {
-    if (stopped || !permit.tryAcquire()) {
-      return;
+    permit.acquireUninterruptibly();
+    try {
+      if (!stopped && failure == null && !numbers.isEmpty()) {
+        deleteOldest();
+      }
+    } finally {
+      permit.release();
     }
+    if (!stopped && failure == null && pending.decrementAndGet() > 0) {
+      background.execute(this::deleteNext);
+    }
+  }
+
+  private void deleteOldest() {
     try {
       store.delete(numbers.remove());
     } catch (IOException e) {
       failure = e;
-      return;
     } catch (RuntimeException e) {
       failure = new IOException("a segment could not be deleted", e);
-      return;
-    } finally {
-      permit.release();
-    }
-    if (pending.decrementAndGet() > 0) {
-      background.execute(this::deleteNext);
     }
   }
 }

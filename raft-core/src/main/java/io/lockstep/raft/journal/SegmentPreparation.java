@@ -50,6 +50,14 @@ final class SegmentPreparation implements Runnable {
     }
   }
 
+  /** Ends as if the disk were full, unless the creation has begun. */
+  void refuse() {
+    if (begun.compareAndSet(false, true)) {
+      result = new Result.NoSpace();
+      ended.countDown();
+    }
+  }
+
   /** Null while the segment is not finished. */
   @Nullable Result result() {
     return result;

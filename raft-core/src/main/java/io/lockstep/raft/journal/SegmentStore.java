@@ -1,5 +1,6 @@
 package io.lockstep.raft.journal;
 
+import io.lockstep.raft.spi.LogSpace;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.spi.NoSpaceException;
 import java.io.IOException;
@@ -31,6 +32,16 @@ public interface SegmentStore extends SegmentSource, AutoCloseable {
    *     usable
    */
   AppendableSegment create(long number, int blockBytes, BooleanSupplier awaited) throws IOException;
+
+  /** The disk space that {@link #create} takes for a segment of this size. */
+  default long diskBytes(int blockBytes) {
+    return blockBytes;
+  }
+
+  /** The free bytes on the disk. */
+  default long freeBytes() throws IOException {
+    return LogSpace.UNLIMITED.freeBytes();
+  }
 
   /**
    * Whether segments keep the blocks that {@link #create} allocated. A copy-on-write file system

@@ -3,6 +3,7 @@ package io.lockstep.raft.journal;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Invariant;
+import io.lockstep.raft.spi.LogSpace;
 import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.spi.PendingRepair;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * there is no space for it, the rest of the current segment is the reserve ({@link Room#RESERVE}).
  * When that is used up, {@link #append} accepts no entries ({@link Room#NONE}) until a new segment
  * exists. The journal retries creating it at most once a second.
+ *
+ * <p>A segment that the {@link GrowthLimit} refuses counts as one without space, once an eighth of
+ * the current segment is used. A quick snapshot ends the refusal before that.
  */
 public final class SegmentedJournal implements LogStore {
   private static final long RETRY_NANOS = 1_000_000_000L;
@@ -58,6 +62,13 @@ public final class SegmentedJournal implements LogStore {
   private long nextNumber;
   private SegmentPreparation next;
   private long preparedAtNanos;
+  private GrowthLimit limit = () -> true;
+
+  /** Whether {@link #next} has not begun, because the limit has not allowed it yet. */
+  private boolean postponed;
+
+  /** A refusal of the limit shows when the current segment has fewer free bytes than this. */
+  private long reserveBytes;
 
   /** Whether an append or a reset found no segment to write to. */
   private boolean appendRefused;
@@ -95,7 +106,7 @@ public final class SegmentedJournal implements LogStore {
     this.reader = new JournalReader(store, codec, segments, entries);
     this.writer = new SegmentWriter(options, codec, entries, recovered.chainEnd());
     this.nextNumber = recovered.nextNumber();
-    this.next = prepare(options.firstSegmentBytes());
+    this.next = preparation(options.firstSegmentBytes());
   }
 
   /**
@@ -185,11 +196,16 @@ public final class SegmentedJournal implements LogStore {
     for (long number : recovered.beforeReset()) {
       store.delete(number);
     }
+    boolean isNew = segments.isEmpty();
     if (!beginNextSegment()) {
-      if (segments.isEmpty()) {
+      if (isNew) {
         throw new NoSpaceException("no space for the log in " + store.describe(1));
       }
       return;
+    }
+    // A recovered log may be as large as it may get, so it waits until its owner has set the limit.
+    if (isNew) {
+      prepareIfAllowed();
     }
     writer.force();
     for (long number : recovered.toDelete()) {
@@ -213,6 +229,25 @@ public final class SegmentedJournal implements LogStore {
   }
 
   @Override
+  public int segmentsAfter(long index) {
+    return segments.tailMap(oldestToKeep(index + 1)).size();
+  }
+
+  @Override
+  public LogSpace space() throws IOException {
+    return new LogSpace(
+        store.freeBytes(),
+        store.diskBytes(options.segmentBytes()),
+        options.segmentBytes(),
+        store.diskBytes(options.firstSegmentBytes()));
+  }
+
+  @Override
+  public void limitGrowth(GrowthLimit limit) {
+    this.limit = limit;
+  }
+
+  @Override
   public int append(List<Entry> appended) throws IOException {
     checkUsable();
     if (store.roomToWrite() == Room.NONE) {
@@ -222,7 +257,7 @@ public final class SegmentedJournal implements LogStore {
       beginSegmentEarly(appended);
       int count = 0;
       for (Entry entry : appended) {
-        if (!writer.fits(entry) && !beginNextSegment()) {
+        if (!writer.fits(entry) && !roll()) {
           appendRefused = true;
           break;
         }
@@ -250,7 +285,7 @@ public final class SegmentedJournal implements LogStore {
         && writer.remaining()
             < Math.min(options.recordBytesMax() + 2 * slowBatchBytes, options.segmentBytes() / 4)
         && next.result() instanceof SegmentPreparation.Result.Ready) {
-      beginNextSegment();
+      roll();
     }
   }
 
@@ -261,21 +296,13 @@ public final class SegmentedJournal implements LogStore {
     entries.truncateFrom(fromIndex);
   }
 
-  /**
-   * {@inheritDoc} Does nothing between a truncation and the next append. Until then a restart would
-   * recover the truncated entries, and compaction might leave only the segment that contains them.
-   */
   @Override
   public void compactTo(long firstKept) throws IOException {
     checkUsable();
     long last = entries.last().index();
     Invariant.check(firstKept <= last + 1, "compaction leaves no gap", firstKept, last);
-    long keptFrom =
-        oldestToKeep(
-            firstKept > last || entries.isEmpty()
-                ? segments.lastKey()
-                : entries.segment(Math.max(firstKept, entries.first())));
-    if (truncated || segments.firstKey() >= keptFrom) {
+    long keptFrom = oldestToKeep(firstKept);
+    if (segments.firstKey() >= keptFrom) {
       return;
     }
     try {
@@ -298,12 +325,13 @@ public final class SegmentedJournal implements LogStore {
   public void resetTo(EntryId last) throws IOException {
     checkUsable();
     try {
-      AppendableSegment segment = nextSegment();
+      AppendableSegment segment = segmentForReset(last);
       if (segment != null) {
         writer.beginAfter(last, segment);
         opened(segment);
         writer.force();
         deleteBefore(segment.number());
+        prepareIfAllowed();
         return;
       }
     } catch (IOException e) {
@@ -315,13 +343,42 @@ public final class SegmentedJournal implements LogStore {
   }
 
   /**
-   * Returns the number of the oldest segment that compaction must keep. This is the newest segment,
-   * not newer than {@code needed}, whose first valid entry directly follows the entry named in its
-   * header. Once older segments are deleted, recovery needs that header to learn the term of the
-   * preceding entry.
+   * Without a prepared segment, makes room for a small one by deleting what the snapshot covers.
+   * The entry at the snapshot's index stays, so that a start sees whether the log conflicts with
+   * it.
    */
-  private long oldestToKeep(long needed) {
-    long number = needed;
+  private @Nullable AppendableSegment segmentForReset(EntryId last) throws IOException {
+    AppendableSegment segment = nextSegment();
+    if (segment != null) {
+      return segment;
+    }
+    compactTo(Math.min(last.index(), entries.last().index() + 1));
+    deletions.finish();
+    if (next.result() instanceof SegmentPreparation.Result.NoSpace) {
+      next = preparation(options.firstSegmentBytes());
+    }
+    return nextSegment();
+  }
+
+  /**
+   * Returns the number of the oldest segment that compaction must keep. This is the newest segment,
+   * not newer than the one with {@code firstKept}, whose first valid entry directly follows the
+   * entry named in its header. Once older segments are deleted, recovery needs that header to learn
+   * the term of the preceding entry.
+   *
+   * <p>Between a truncation and the next append, the last entry stays too. A restart would recover
+   * the truncated entries, and must find the entries before them.
+   */
+  private long oldestToKeep(long firstKept) {
+    long kept = truncated ? Math.min(firstKept, entries.last().index()) : firstKept;
+    long number;
+    if (entries.isEmpty()) {
+      number = truncated ? segments.firstKey() : segments.lastKey();
+    } else if (kept > entries.last().index()) {
+      number = segments.lastKey();
+    } else {
+      number = entries.segment(Math.max(kept, entries.first()));
+    }
     while (number > segments.firstKey()
         && entries.firstIn(number) - 1 != entriesBefore.getOrDefault(number, -1L)) {
       number = segments.lowerKey(number);
@@ -390,8 +447,10 @@ public final class SegmentedJournal implements LogStore {
     checkUsable();
     if (next.result() instanceof SegmentPreparation.Result.NoSpace
         && nanoTime.getAsLong() - preparedAtNanos >= RETRY_NANOS) {
-      next = prepare(options.segmentBytes());
+      next = preparation(options.segmentBytes());
+      postponed = true;
     }
+    prepareIfAllowed();
     Room written = store.roomToWrite();
     Room prepared = roomPrepared();
     return written.compareTo(prepared) > 0 ? written : prepared;
@@ -456,6 +515,14 @@ public final class SegmentedJournal implements LogStore {
     }
   }
 
+  /** Continues in the next segment. Returns false if there is no space for it. */
+  private boolean roll() throws IOException {
+    prepareIfAllowed();
+    boolean begun = beginNextSegment();
+    prepareIfAllowed();
+    return begun;
+  }
+
   /** Returns false if there is no space for the next segment. */
   private boolean beginNextSegment() throws IOException {
     AppendableSegment segment = nextSegment();
@@ -485,17 +552,29 @@ public final class SegmentedJournal implements LogStore {
   private void opened(AppendableSegment segment) {
     segments.put(segment.number(), segment);
     entriesBefore.put(segment.number(), entries.last().index());
-    next = prepare(options.segmentBytes());
+    next = preparation(options.segmentBytes());
+    postponed = true;
+    reserveBytes = writer.remaining() / 8 * 7;
     appendRefused = false;
     lastPreparationFailed = false;
     truncated = false;
   }
 
-  private SegmentPreparation prepare(int blockBytes) {
-    SegmentPreparation preparation = new SegmentPreparation(store, nextNumber++, blockBytes);
+  private SegmentPreparation preparation(int blockBytes) {
     preparedAtNanos = nanoTime.getAsLong();
-    background.execute(preparation);
-    return preparation;
+    return new SegmentPreparation(store, nextNumber++, blockBytes);
+  }
+
+  private void prepareIfAllowed() throws IOException {
+    if (postponed && limit.allowsSegment()) {
+      postponed = false;
+      background.execute(next);
+    } else if (postponed
+        && (writer.remaining() <= reserveBytes
+            || store.freeBytes() < store.diskBytes(options.segmentBytes()))) {
+      postponed = false;
+      next.refuse();
+    }
   }
 
   private void checkUsable() throws IOException {

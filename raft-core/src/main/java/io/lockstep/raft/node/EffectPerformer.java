@@ -116,6 +116,6 @@ final class EffectPerformer<R> {
   private void restore(SnapshotMeta meta, boolean keepsLog) {
     restoring = true;
     completions.failCommittedUpTo(meta.last().index());
-    log.add(new LogOperation.Restore(meta, keepsLog, false, () -> applier.restore(meta)));
+    log.add(new LogOperation.Restore(meta, keepsLog, () -> applier.restore(meta)));
   }
 }

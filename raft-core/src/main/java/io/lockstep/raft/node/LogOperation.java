@@ -39,11 +39,8 @@ sealed interface LogOperation {
    * Install the received snapshot, compact or reset the log to match it, then run {@code whenDone}.
    *
    * @param keepsLog whether the entries after the snapshot stay
-   * @param installed whether the snapshot is already installed, so that only the log must be
-   *     changed
    */
-  record Restore(SnapshotMeta meta, boolean keepsLog, boolean installed, Runnable whenDone)
-      implements OnEntries {}
+  record Restore(SnapshotMeta meta, boolean keepsLog, Runnable whenDone) implements OnEntries {}
 
   record Read(long from, long toExclusive, int bytesMax) implements OnEntries {}
 

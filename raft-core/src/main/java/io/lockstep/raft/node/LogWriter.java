@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the log and the hard state, and reports to the core what is durable (thesis 10.2.1). One
@@ -38,7 +39,8 @@ import java.util.function.Consumer;
  * An operation that finds no space stays at the head of its queue and is tried again every {@code
  * roomRetryMillis}. A blocked hard state also blocks entries, but blocked entries do not block hard
  * states. Reads are still answered, up to the first entry that a blocked operation would change.
- * Compaction is never blocked, since it frees space.
+ * Compaction is never blocked, since it frees space. For the same reason, a received snapshot is
+ * installed ahead of blocked entries.
  */
 final class LogWriter {
   /** The log counts as idle after this long without a force. */
@@ -48,6 +50,7 @@ final class LogWriter {
   private final HardStateStore hardStateStore;
   private final SnapshotStore snapshots;
   private final RepairStore repairs;
+  private final SnapshotSpace space;
   private final CommitRecorder commits;
   private final Loop loop;
   private final NodeClock clock;
@@ -81,6 +84,7 @@ final class LogWriter {
   private final List<Input.LogFlushed> unforced = new ArrayList<>();
   private int unforcedEntries;
   private long unforcedBytes;
+  private @Nullable SnapshotMeta installed;
   private boolean retryDue;
   private boolean idleCheckDue;
   private boolean closed;
@@ -90,12 +94,13 @@ final class LogWriter {
    *
    * @param roomChanged called on the log loop after {@link #room} changed
    */
-  LogWriter(NodeContext<?> node, Runnable roomChanged) {
+  LogWriter(NodeContext<?> node, SnapshotSpace space, Runnable roomChanged) {
     NodeParts<?> parts = node.parts();
     this.log = parts.log();
     this.hardStateStore = parts.hardState();
     this.snapshots = parts.snapshots();
     this.repairs = parts.repairs();
+    this.space = space;
     this.commits = new CommitRecorder(parts.commits());
     this.segmentsMax = parts.raftOptions().snapshots().segmentsMax();
     this.loop = parts.loops().log();
@@ -113,6 +118,7 @@ final class LogWriter {
   /** Takes over the recovered log. Runs on the log loop, before the first operation. */
   void begin(CommitMark mark) throws IOException {
     commits.begin(mark);
+    log.limitGrowth(space);
     segments = log.segments();
     updateRoom();
   }
@@ -267,7 +273,7 @@ final class LogWriter {
         case LogOperation.Append append -> written += append(append);
         case LogOperation.Truncate(long fromIndex) -> {
           if (keptFrom > 0) {
-            // The store deletes nothing between a truncation and the next append.
+            // After the truncation, the entry to keep may be beyond the end of the log.
             compact(keptFrom);
             keptFrom = 0;
           }
@@ -343,9 +349,7 @@ final class LogWriter {
       force(); // Report the entries as flushed first, because the code below may drop them.
     }
     SnapshotMeta meta = restore.meta();
-    if (!restore.installed()) {
-      snapshots.install(meta);
-    }
+    install(meta);
     try {
       if (restore.keepsLog()) {
         log.compactTo(meta.last().index() + 1);
@@ -353,11 +357,30 @@ final class LogWriter {
         log.resetTo(meta.last());
       }
     } catch (NoSpaceException full) {
-      block(new LogOperation.Restore(meta, restore.keepsLog(), true, restore.whenDone()));
+      block(restore);
       return;
     }
     noteSegmentsKept();
     commits.accessChanged(meta.last().index(), restore.whenDone());
+  }
+
+  /** Installs a received snapshot, unless an earlier attempt at its restore has done that. */
+  private void install(SnapshotMeta meta) throws IOException {
+    if (!meta.equals(installed)) {
+      snapshots.install(meta);
+      installed = meta;
+    }
+  }
+
+  /**
+   * Frees the space of the older snapshot, and of the log before a received one. The blocked
+   * entries ahead of the restore may need that space, and the core compacts nothing meanwhile.
+   */
+  private void installAhead(SnapshotMeta meta, long firstChanged) throws IOException {
+    if (!hardStatesBlocked && !meta.equals(installed)) {
+      install(meta);
+      compact(Math.min(Math.min(firstChanged, meta.last().index()), log.last().index() + 1));
+    }
   }
 
   private void compact(long firstKept) throws IOException {
@@ -379,7 +402,10 @@ final class LogWriter {
             firstChanged = Math.min(firstChanged, append.entries().getFirst().index());
         case LogOperation.Truncate(long fromIndex) ->
             firstChanged = Math.min(firstChanged, fromIndex);
-        case LogOperation.Restore _ -> firstChanged = 0;
+        case LogOperation.Restore restore -> {
+          installAhead(restore.meta(), firstChanged);
+          firstChanged = 0;
+        }
         case LogOperation.Commit _ -> {}
         case LogOperation.Compact(long firstKept) -> {
           waiting.remove();
@@ -430,7 +456,8 @@ final class LogWriter {
       listener.roomChanged(current);
       roomChanged.run();
     }
-    if ((current != Room.AMPLE || !log.keepsRoom()) && !retryDue) {
+    space.check();
+    if ((current != Room.AMPLE || !log.keepsRoom() || space.isShort()) && !retryDue) {
       retryDue = true;
       loop.executeAfter(retryNanos, () -> guard(this::retry));
     }
@@ -438,6 +465,7 @@ final class LogWriter {
 
   private void retry() throws IOException {
     retryDue = false;
+    space.measure();
     log.room(); // Makes the store try to reserve space, even if no operation waits for it.
     hardStatesBlocked = false;
     entriesBlocked = false;

@@ -86,8 +86,10 @@ public final class RaftNode<R> implements RaftHandle<R> {
     this.failure = new NodeFailure(parts.fatal(), this::wakeAfterFailure);
     this.nextTurn = new CoalescedTask(parts.loops().raft(), this::turn);
     NodeContext<R> context = new NodeContext<>(parts, failure, snapshotCounters, this::report);
-    this.log = new LogWriter(context, nextTurn::schedule);
-    this.taker = new SnapshotTaker(context, log);
+    SnapshotSpace space =
+        new SnapshotSpace(parts.log(), parts.snapshots(), this::report, this::snapshotDue);
+    this.log = new LogWriter(context, space, nextTurn::schedule);
+    this.taker = new SnapshotTaker(context, log, space);
     this.applier = new Applier<>(context, taker, log);
     this.recoveryTracker = new RecoveryTracker(log, parts.listener());
     this.transfers = new SnapshotTransfers(context, this::status, taker::request);
@@ -322,6 +324,11 @@ public final class RaftNode<R> implements RaftHandle<R> {
   private void wakeAfterFailure() {
     nextTurn.schedule();
     applier.logStopped();
+  }
+
+  /** Runs on the log loop. */
+  private void snapshotDue() {
+    taker.wakeUp();
   }
 
   private void tick() {

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * A snapshot is due when enough entries were applied since the last one, and these entries are at
  * least as large as the state. So snapshots write no more bytes than the log does. For a small
  * state the second condition does not apply. A snapshot is due in any case when a restart would
- * have to apply too many entries, or when the log has too many segments.
+ * have to apply too many entries, when the log has too many segments, or when the disk is
+ * {@linkplain SnapshotSpace short of space}.
  *
  * <p>Each operation of a shared entry counts as an entry. Thousands of quiet clients add many such
  * operations, and wait for their replay after an outage. So a state that is small, or quicker to
@@ -93,6 +94,7 @@ final class SnapshotTaker {
   private final NodeListener listener;
   private final NodeFailure failure;
   private final LogWriter log;
+  private final SnapshotSpace space;
   private final Consumer<Input> report;
   private final SnapshotOptions options;
   private final SnapshotCounters counters;
@@ -132,7 +134,7 @@ final class SnapshotTaker {
   /** The state of the latest snapshot; null before the first. */
   private volatile @Nullable KeptState kept;
 
-  SnapshotTaker(NodeContext<?> node, LogWriter log) {
+  SnapshotTaker(NodeContext<?> node, LogWriter log, SnapshotSpace space) {
     NodeParts<?> parts = node.parts();
     this.self = parts.self();
     this.stateMachine = parts.stateMachine();
@@ -147,6 +149,7 @@ final class SnapshotTaker {
     this.options = parts.raftOptions().snapshots();
     this.failure = node.failure();
     this.log = log;
+    this.space = space;
     this.counters = node.snapshotCounters();
     this.report = node.report();
     this.takenNanos = clock.nanoTime();
@@ -183,6 +186,7 @@ final class SnapshotTaker {
     last = meta.last();
     clusterTimeMillis = meta.clusterTimeMillis();
     setMembership(meta.membership());
+    space.applied(last.index(), stateMachine.snapshotBytesMax());
     resetCounts();
   }
 
@@ -208,12 +212,18 @@ final class SnapshotTaker {
    */
   void request() {
     requested = true;
+    wakeUp();
+  }
+
+  /** Takes a snapshot if one is due. Callable from any thread. */
+  void wakeUp() {
     apply.execute(this::takeNext);
   }
 
   /** Called on the apply loop when the applied entries are published and reported to the core. */
   void published() {
     unpublished = false;
+    space.applied(last.index(), stateMachine.snapshotBytesMax());
     abandonIfHeapOverflows();
     takeIfDue();
   }
@@ -277,7 +287,7 @@ final class SnapshotTaker {
   }
 
   private void takeIfDue() {
-    boolean tooManySegments = entries > 0 && log.hasTooManySegments();
+    boolean tooManySegments = (entries > 0 && log.hasTooManySegments()) || space.needsSnapshot();
     boolean due =
         tooManySegments || requested || entriesOutweighState() || isDueEarly() || isDueWhenQuiet();
     AppliedSnapshot snapshot = due && !saving && !unpublished && !loading ? capture() : null;
@@ -352,7 +362,9 @@ final class SnapshotTaker {
     } catch (NoSpaceException full) {
       state.abandon();
       isSecondAttempt = false;
-      tryAgainLater(full, Math.min(failures++, DOUBLINGS_MAX));
+      space.snapshotFailed(state.bytesWritten());
+      noteFailure(full);
+      awaitSpace(1 << Math.min(failures++, DOUBLINGS_MAX));
     } catch (Throwable cause) {
       failure.fail("snapshot", cause);
     }
@@ -372,15 +384,31 @@ final class SnapshotTaker {
     } else {
       boolean wasSecondAttempt = isSecondAttempt;
       isSecondAttempt = !wasSecondAttempt;
-      tryAgainLater(cause, wasSecondAttempt ? DOUBLINGS_MAX : 0);
+      noteFailure(cause);
+      afterPauses(wasSecondAttempt ? 1 << DOUBLINGS_MAX : 1, this::tryAgain);
     }
   }
 
-  private void tryAgainLater(IOException cause, int doublings) {
+  private void noteFailure(IOException cause) {
     counters.failed();
     listener.snapshotFailed(cause);
-    long pauseMillis = options.retryMillis() << doublings;
-    snapshotLoop.executeAfter(TimeUnit.MILLISECONDS.toNanos(pauseMillis), this::tryAgain);
+  }
+
+  /** Tries again after these pauses, or as soon as the log leaves freed space to the snapshot. */
+  private void awaitSpace(int pauses) {
+    afterPauses(
+        1,
+        () -> {
+          if (pauses == 1 || space.needsRetry()) {
+            tryAgain();
+          } else {
+            awaitSpace(pauses - 1);
+          }
+        });
+  }
+
+  private void afterPauses(int pauses, Runnable task) {
+    snapshotLoop.executeAfter(TimeUnit.MILLISECONDS.toNanos(pauses * options.retryMillis()), task);
   }
 
   /** A snapshot may have become due while the last one was written. */

@@ -50,8 +50,8 @@ public interface LogStore extends LogReader, AutoCloseable {
    * returns; a crash leaves the old log or the new one.
    *
    * @param last the last entry of a durable snapshot
-   * @throws NoSpaceException if the disk is full; the log is unchanged, the store stays usable, and
-   *     the reset may be tried again
+   * @throws NoSpaceException if the disk is full; the log has lost at most entries before {@code
+   *     last}, the store stays usable, and the reset may be tried again
    */
   void resetTo(EntryId last) throws IOException;
 
@@ -59,6 +59,22 @@ public interface LogStore extends LogReader, AutoCloseable {
    * The number of segments. Each takes space on the disk, so many segments are a reason to compact.
    */
   int segments();
+
+  /** The number of segments that stay if the log is compacted for a snapshot at {@code index}. */
+  default int segmentsAfter(long index) {
+    return segments();
+  }
+
+  /** Measures the free space. */
+  default LogSpace space() throws IOException {
+    return LogSpace.UNLIMITED;
+  }
+
+  /**
+   * Makes the store ask {@code limit} before each further segment. A refusal has the effect of a
+   * full disk. {@link #resetTo} does not ask, because it frees all other segments.
+   */
+  default void limitGrowth(GrowthLimit limit) {}
 
   /**
    * Blocks until all appended entries would survive a power failure. Truncations made before the
@@ -95,6 +111,12 @@ public interface LogStore extends LogReader, AutoCloseable {
 
   @Override
   void close() throws IOException;
+
+  /** Keeps the log from taking space that other files need. Runs on the log's thread. */
+  @FunctionalInterface
+  interface GrowthLimit {
+    boolean allowsSegment() throws IOException;
+  }
 
   /** The levels of free space for new entries, from most to least. A full disk is not a failure. */
   enum Room {

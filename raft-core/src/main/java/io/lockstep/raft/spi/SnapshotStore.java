@@ -29,6 +29,16 @@ public interface SnapshotStore extends AutoCloseable {
     return newest();
   }
 
+  /** The disk space of the {@link #newest} snapshot; 0 if there is none. Any thread may ask. */
+  default long newestBytes() throws IOException {
+    return 0;
+  }
+
+  /** The disk space of the snapshots that are being saved or received. Any thread may ask. */
+  default long unfinishedBytes() throws IOException {
+    return 0;
+  }
+
   /**
    * Writes a snapshot, and deletes older ones. Durable when this returns. The snapshot is then the
    * {@link #newest}, unless a newer one was installed at the same time.

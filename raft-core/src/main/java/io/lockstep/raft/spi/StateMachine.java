@@ -52,6 +52,11 @@ public interface StateMachine<R> {
   /** The state after the last applied entry. O(1). */
   StateSnapshot snapshot();
 
+  /** An upper estimate of the size of {@link #snapshot}; {@link Long#MAX_VALUE} for none. O(1). */
+  default long snapshotBytesMax() {
+    return Long.MAX_VALUE;
+  }
+
   /** The hash of the state after the last applied entry. O(1), since it is computed later. */
   StateHash hash();
 

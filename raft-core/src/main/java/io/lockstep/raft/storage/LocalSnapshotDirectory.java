@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
@@ -58,6 +59,15 @@ public final class LocalSnapshotDirectory implements SnapshotDirectory {
         channel.close();
       }
     };
+  }
+
+  @Override
+  public long size(String name) throws IOException {
+    try {
+      return Files.size(root.resolve(name));
+    } catch (NoSuchFileException missing) {
+      return 0;
+    }
   }
 
   @Override

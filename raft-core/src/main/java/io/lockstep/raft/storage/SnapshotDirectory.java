@@ -22,6 +22,9 @@ public interface SnapshotDirectory {
   /** Opens a file, which can be read even after it was deleted or replaced. */
   ReadableFile open(String name) throws IOException;
 
+  /** The size of a file; 0 if it does not exist. Needs no file descriptor. */
+  long size(String name) throws IOException;
+
   /** Renames a file. Replaces an existing file with the new name. */
   void rename(String from, String to) throws IOException;
 

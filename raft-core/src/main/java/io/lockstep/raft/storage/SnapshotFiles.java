@@ -18,6 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -166,6 +167,23 @@ public final class SnapshotFiles implements SnapshotStore {
   @Override
   public @Nullable SnapshotMeta newest() {
     return newest.get();
+  }
+
+  @Override
+  public long newestBytes() throws IOException {
+    while (true) {
+      SnapshotMeta meta = newest.get();
+      long bytes = meta == null ? 0 : directory.size(name(meta.last()));
+      // A newer snapshot may have replaced the file.
+      if (Objects.equals(meta, newest.get())) {
+        return bytes;
+      }
+    }
+  }
+
+  @Override
+  public long unfinishedBytes() throws IOException {
+    return directory.size(SAVING) + directory.size(RECEIVING);
   }
 
   @Override

@@ -201,15 +201,17 @@ public abstract class LogCompactionContract {
   }
 
   @Test
-  void compactionWaitsForATruncationToBeDurable() throws IOException {
-    SegmentedJournal journal = withEntries(300);
+  void compactionKeepsTheEntryBeforeATruncationThatIsNotDurable() throws IOException {
+    SegmentedJournal journal = withEntries(400);
     journal.truncateFrom(250);
     journal.compactTo(250);
-    assertEquals(1, journal.firstIndex());
+    long first = journal.firstIndex();
+    assertTrue(first > 1 && first <= 249, "a full disk can free older segments: " + first);
     fixture.kill(journal);
     journal = fixture.open(OLD);
+    assertEquals(first, journal.firstIndex());
     long last = journal.last().index();
-    assertTrue(last == 249 || last == 300, "as durable as the next append's force: " + last);
+    assertTrue(last == 249 || last == 400, "as durable as the next append's force: " + last);
     supersede(journal, 250, 250, 2);
     journal.compactTo(250);
     assertTrue(journal.firstIndex() > 200);
@@ -282,6 +284,7 @@ public abstract class LogCompactionContract {
       if (next.last().equals(to)) {
         assertEquals(151, next.firstIndex());
         assertTrue(next.segments() <= 2, "the segment with the reset and that of this start");
+        assertEquals(Room.AMPLE, next.room());
         assertEquals(next.segments() + 1, onDisk().length, "the start has deleted the others");
       } else {
         assertEquals(entries(1, 200, 1, 1000), all(next), "operation " + operation);

@@ -37,8 +37,9 @@ class ApplierTest {
         new NodeFailure((where, cause) -> node.fatal.add(cause.getMessage()), failed::countDown);
     NodeContext<String> context =
         new NodeContext<>(parts, failure, new SnapshotCounters(), input -> {});
-    LogWriter log = new LogWriter(context, () -> {});
-    Applier<String> applier = new Applier<>(context, new SnapshotTaker(context, log), log);
+    SnapshotSpace space = new SnapshotSpace(parts.log(), parts.snapshots(), _ -> {}, () -> {});
+    LogWriter log = new LogWriter(context, space, () -> {});
+    Applier<String> applier = new Applier<>(context, new SnapshotTaker(context, log, space), log);
     Thread applying =
         Thread.ofPlatform()
             .start(() -> {

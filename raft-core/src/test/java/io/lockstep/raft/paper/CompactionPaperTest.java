@@ -41,6 +41,13 @@ class CompactionPaperTest {
   }
 
   @Test
+  void aShortDiskDropsTheTailWithoutANewSnapshot() {
+    Subject follower = following(10);
+    follower.takeSnapshot(false);
+    assertEquals(List.of(new Effect.CompactLog(11)), follower.step(new Input.DiskShort()));
+  }
+
+  @Test
   void anOlderSnapshotCompactsNothing() {
     Subject follower = following(10);
     SnapshotMeta older = Subject.snapshot(id(2, 9)).meta();

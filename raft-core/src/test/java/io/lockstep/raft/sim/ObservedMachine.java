@@ -74,6 +74,11 @@ final class ObservedMachine<R> implements StateMachine<R> {
   }
 
   @Override
+  public long snapshotBytesMax() {
+    return machine.snapshotBytesMax();
+  }
+
+  @Override
   public StateHash hash() {
     return machine.hash();
   }

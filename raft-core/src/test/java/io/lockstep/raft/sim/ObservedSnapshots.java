@@ -27,6 +27,16 @@ final class ObservedSnapshots implements SnapshotStore {
   }
 
   @Override
+  public long newestBytes() throws IOException {
+    return store.newestBytes();
+  }
+
+  @Override
+  public long unfinishedBytes() throws IOException {
+    return store.unfinishedBytes();
+  }
+
+  @Override
   public void save(SnapshotMeta meta, StateSnapshot state) throws IOException {
     store.save(meta, state);
     invariants.snapshotStored(node, meta);

@@ -3,6 +3,7 @@ package io.lockstep.raft.sim;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.sim.check.RaftInvariants;
+import io.lockstep.raft.spi.LogSpace;
 import io.lockstep.raft.spi.LogStore;
 import java.io.IOException;
 import java.util.List;
@@ -60,6 +61,21 @@ final class ObservedStore implements LogStore {
   @Override
   public int segments() {
     return store.segments();
+  }
+
+  @Override
+  public int segmentsAfter(long index) {
+    return store.segmentsAfter(index);
+  }
+
+  @Override
+  public LogSpace space() throws IOException {
+    return store.space();
+  }
+
+  @Override
+  public void limitGrowth(GrowthLimit limit) {
+    store.limitGrowth(limit);
   }
 
   @Override

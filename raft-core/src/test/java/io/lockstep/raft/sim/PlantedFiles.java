@@ -28,6 +28,11 @@ class PlantedFiles implements SnapshotDirectory {
   }
 
   @Override
+  public long size(String name) throws IOException {
+    return real.size(name);
+  }
+
+  @Override
   public void rename(String from, String to) throws IOException {
     real.rename(from, to);
   }

@@ -190,7 +190,7 @@ public record RunSettings(
     return withDefaultOptions(raftOptions.snapshots());
   }
 
-  RunSettings withDefaultOptions(SnapshotOptions snapshots) {
+  public RunSettings withDefaultOptions(SnapshotOptions snapshots) {
     return with(RaftOptions.LAN.withSnapshots(snapshots));
   }
 

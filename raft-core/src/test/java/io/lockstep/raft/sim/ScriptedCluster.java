@@ -18,8 +18,17 @@ public final class ScriptedCluster<R> implements AutoCloseable {
 
   /** Starts the nodes of {@link #settings}. */
   public ScriptedCluster(RunSettings settings, SimService.Factory<R> services) {
+    this(settings, services, SimLogs::openLarge);
+  }
+
+  /** Starts nodes whose logs have segments of this size. */
+  public ScriptedCluster(RunSettings settings, SimService.Factory<R> services, int segmentBytes) {
+    this(settings, services, SimLogs.withSegments(segmentBytes));
+  }
+
+  private ScriptedCluster(RunSettings settings, SimService.Factory<R> services, LogFactory logs) {
     simulation = new Simulation(settings.seed(), null);
-    cluster = new SimCluster<>(simulation, settings, PlantedBug.NONE, SimLogs::openLarge, services);
+    cluster = new SimCluster<>(simulation, settings, PlantedBug.NONE, logs, services);
     cluster.skipStateDigests();
     cluster.network().makeReliable();
     cluster.startAll();
@@ -46,6 +55,21 @@ public final class ScriptedCluster<R> implements AutoCloseable {
   /** Sets whether the disk of the node has no space for a further log segment. */
   public void fullDisk(SimNode<R> node, boolean isFull) {
     node.disk().full(isFull);
+  }
+
+  /** Sets the space that the log and the snapshots of the node share. */
+  public void diskCapacity(SimNode<R> node, long bytes) {
+    node.disk().capacity(bytes);
+  }
+
+  /** The space that the log and the snapshots of the node use. */
+  public long diskUsage(SimNode<R> node) {
+    return node.disk().usedBytes();
+  }
+
+  /** Lets the node take this time for each further MiB of a snapshot. Its log stays fast. */
+  public void snapshotLatency(SimNode<R> node, long nanos) {
+    node.disk().snapshotLatency(nanos);
   }
 
   /** Sets whether the heap of the node, of 16 MiB, is nearly full whenever it keeps a snapshot. */

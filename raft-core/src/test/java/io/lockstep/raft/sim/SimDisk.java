@@ -8,6 +8,7 @@ import io.lockstep.raft.journal.Segment;
 import io.lockstep.raft.journal.SegmentStore;
 import io.lockstep.raft.spi.CommitStore;
 import io.lockstep.raft.spi.HardStateStore;
+import io.lockstep.raft.spi.LogSpace;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.spi.PendingRepair;
 import io.lockstep.raft.spi.RepairStore;
@@ -46,6 +47,8 @@ public final class SimDisk {
   private long slowUntil;
   private long slowNanos;
   private long latencyNanos;
+  private long snapshotStepNanos;
+  private long capacityBytes = LogSpace.UNLIMITED.freeBytes();
   private boolean full;
   private boolean used;
   private boolean forcesFail;
@@ -76,12 +79,23 @@ public final class SimDisk {
   }
 
   boolean hasLatency() {
-    return latencyNanos > 0;
+    return latencyNanos > 0 || snapshotStepNanos > 0;
+  }
+
+  /** Lets each further MiB of a snapshot block its loop for {@code nanos}; 0 ends that. */
+  void snapshotLatency(long nanos) {
+    snapshotStepNanos = nanos;
+  }
+
+  void awaitSnapshotStep(SimProcess process) {
+    if (snapshotStepNanos > 0 && process.alive()) {
+      BlockingTask.block(snapshotStepNanos);
+    }
   }
 
   /** Waits for the latency of one force. */
   void awaitForce(SimProcess process) {
-    if (hasLatency() && process.alive()) {
+    if (latencyNanos > 0 && process.alive()) {
       BlockingTask.block(latencyNanos);
     }
   }
@@ -99,6 +113,26 @@ public final class SimDisk {
     full = now;
   }
 
+  /** Sets the space that the log and the snapshots share. It may be less than they use. */
+  void capacity(long bytes) {
+    capacityBytes = bytes;
+  }
+
+  /** The space that the log and the snapshots use. */
+  long usedBytes() {
+    return files.values().stream().mapToLong(SimFile::length).sum() + snapshots.usedBytes();
+  }
+
+  private long freeBytes() {
+    return Math.max(0, capacityBytes - usedBytes());
+  }
+
+  void checkRoom(long bytes) throws NoSpaceException {
+    if (full || bytes > freeBytes()) {
+      throw new NoSpaceException("the simulated disk is full");
+    }
+  }
+
   /** Lets every force fail until the process that uses the disk has ended. */
   void failForces() {
     forcesFail = true;
@@ -111,10 +145,6 @@ public final class SimDisk {
   void crashAfter(int operations, Runnable how) {
     untilCrash = operations;
     crash = how;
-  }
-
-  boolean isFull() {
-    return full;
   }
 
   boolean forcesFail() {
@@ -341,12 +371,15 @@ public final class SimDisk {
     @Override
     public AppendableSegment create(long number, int blockBytes, BooleanSupplier awaited)
         throws IOException {
-      if (full) {
-        throw new NoSpaceException("the simulated disk is full");
-      }
+      checkRoom(blockBytes);
       SimFile file = new SimFile(number, blockBytes);
       operation(process, () -> files.put(number, file));
       return new OpenFile(process, file);
+    }
+
+    @Override
+    public long freeBytes() {
+      return SimDisk.this.freeBytes();
     }
 
     @Override

@@ -48,6 +48,10 @@ final class SimFiles {
       return bytes;
     }
 
+    int size() {
+      return size;
+    }
+
     void append(byte[] more) {
       appended.add(more);
       size += more.length;
@@ -87,6 +91,10 @@ final class SimFiles {
 
   List<String> names() {
     return List.copyOf(visible.keySet());
+  }
+
+  long usedBytes() {
+    return visible.values().stream().mapToLong(Content::size).sum();
   }
 
   @Nullable Content find(String name) {

@@ -61,6 +61,15 @@ final class SimLogs {
     return openWith(options, node, segments, background, repairs, policy);
   }
 
+  /** Opens logs with segments of this size. An entry may take an eighth of one. */
+  static LogFactory withSegments(int bytes) {
+    return (node, segments, background, repairs, policy) -> {
+      JournalOptions options =
+          new JournalOptions(owner(node), bytes, bytes, bytes / 8, !node.disk().wasUsed());
+      return openWith(options, node, segments, background, repairs, policy);
+    };
+  }
+
   private static LogStore openWith(
       JournalOptions options,
       SimNode<?> node,

@@ -1,6 +1,5 @@
 package io.lockstep.raft.sim;
 
-import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.storage.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,6 +54,12 @@ final class SimSnapshotDirectory implements SnapshotDirectory {
   }
 
   @Override
+  public long size(String name) {
+    SimFiles.Content content = files.find(name);
+    return content == null ? 0 : content.size();
+  }
+
+  @Override
   public void rename(String from, String to) throws IOException {
     content(from);
     disk.operation(process, () -> files.rename(from, to));
@@ -76,9 +81,7 @@ final class SimSnapshotDirectory implements SnapshotDirectory {
 
   @Override
   public void checkRoom(long bytes) throws IOException {
-    if (disk.isFull()) {
-      throw new NoSpaceException("the simulated disk is full");
-    }
+    disk.checkRoom(bytes);
   }
 
   @Override
@@ -122,6 +125,7 @@ final class SimSnapshotDirectory implements SnapshotDirectory {
     /** Takes the time of a force, and promises nothing. */
     @Override
     public void forceRange(long from, long toExclusive) throws IOException {
+      disk.awaitSnapshotStep(process);
       disk.awaitForce(process);
       disk.failIfForcesDo();
     }

@@ -58,6 +58,14 @@ public final class DiskFaults {
     return strace(node, options)::destroy;
   }
 
+  /** Keeps this node from writing a snapshot of its state. Its log stays fast. */
+  public static Fault hangingSnapshots(TestNodeProcess node) throws IOException {
+    Path file = node.data.resolve("snapshots/saving.new");
+    String inject = "inject=openat:delay_enter=" + Duration.ofMinutes(10).toSeconds() + "s";
+    Process strace = strace(node, List.of("-e", "trace=openat", "-e", inject, "-P", "" + file));
+    return () -> strace.destroyForcibly().waitFor();
+  }
+
   /** Refuses each second attempt of each thread to open a file, as if no descriptor were free. */
   static Fault shortOfDescriptors(TestNodeProcess node) throws IOException {
     String inject = "inject=openat:error=EMFILE:when=1+2";

@@ -37,7 +37,12 @@ public final class ChronicleSegmentStore extends DirectorySegmentStore {
       throws IOException {
     return create(
         number,
-        blockBytes / 4 * 5L + (256 << 10),
+        diskBytes(blockBytes),
         directory -> ChronicleSegment.create(directory, number, blockBytes, disk, awaited));
+  }
+
+  @Override
+  public long diskBytes(int blockBytes) {
+    return blockBytes / 4 * 5L + (256 << 10);
   }
 }
