@@ -248,8 +248,10 @@ class UnknownUsersTest {
 
   private static Response getAtForeignHost(int port, String target, String token)
       throws IOException {
-    String head = "GET %s HTTP/1.1\r\nHost: tunnel.example\r\n%s\r\n%s\r\n\r\n";
-    return new RawHttpClient(port).raw(head.formatted(target, token, PATIENT));
+    String request =
+        "GET %s HTTP/1.1\r\nHost: tunnel.example\r\n%s\r\n%s\r\n\r\n"
+            .formatted(target, token, PATIENT);
+    return new RawHttpClient(port).raw(request);
   }
 
   private static Response range(RawHttpClient http, String... headers) throws IOException {
