@@ -39,6 +39,7 @@ final class JournalFixture {
   SegmentedJournal open(JournalOptions options) throws IOException {
     store = new FaultyStore(disk.open());
     store.journal = SegmentedJournal.open(store, options, Runnable::run, () -> nanos);
+    store.journal.room(); // As in a node, this makes a recovered log prepare its next segment.
     return store.journal;
   }
 
