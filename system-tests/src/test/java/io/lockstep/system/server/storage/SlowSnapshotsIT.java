@@ -1,6 +1,5 @@
 package io.lockstep.system.server.storage;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.clients.cli.CliRun;
@@ -82,7 +81,7 @@ class SlowSnapshotsIT {
         await("the two members commit", () -> put(leader, number));
       }
       LocalCluster.awaitEqualHashes(List.of(leader, sick));
-      assertEquals(AMPLE, DiskFaults.room(sick));
+      await("the follower has room again", () -> DiskFaults.room(sick) == AMPLE);
     }
   }
 
