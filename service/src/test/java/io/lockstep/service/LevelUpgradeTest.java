@@ -56,7 +56,8 @@ class LevelUpgradeTest {
     startAt(TOO_OLD);
     report(OTHER, Level.NEWEST, LevelSupport.FRESH);
     report(THIRD, TOO_OLD, LevelSupport.FRESH);
-    assertBlockedBy("n3 prevents that: its version of Lockstep knows levels up to " + TOO_OLD + ". Stop it");
+    assertBlockedBy(
+        "n3 prevents that: its version of Lockstep knows levels up to " + TOO_OLD + ". Stop it");
 
     node.disconnect(THIRD);
 
