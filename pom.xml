@@ -448,11 +448,11 @@
         <artifactId>shedlock-core</artifactId>
         <version>${shedlock-core.version}</version>
       </dependency>
-      <!-- etcd's Java client, for benchmarks and tests. -->
+      <!-- etcd's Java client, for benchmarks and tests. 0.8.8 needs Vert.x 4, so it cannot share their class path with the server. -->
       <dependency>
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
-        <version>0.8.8</version>
+        <version>0.8.7</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
