@@ -135,7 +135,7 @@ class SmallDiskTest {
   void diskForTheseSegmentsAndTwoSnapshotsRefusesNoWrite(int segments) {
     try (Run run = new Run(1)) {
       run.script.diskCapacity(run.leader(), segments * SEGMENT + 2 * STATE);
-      run.assertOverwritesWithRoom(run.leader(), STATE + 2 * segments * SEGMENT);
+      run.assertOverwritesWithRoom(run.leader(), STATE + 2L * segments * SEGMENT);
     }
   }
 

@@ -5,6 +5,7 @@ import static io.lockstep.service.CoordinatorFixture.SELF;
 import static io.lockstep.service.CoordinatorFixture.START;
 import static io.lockstep.service.CoordinatorFixture.THIRD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.Level;
 import io.lockstep.raft.Membership;
@@ -119,7 +120,8 @@ class WallClockTest {
 
     node.reportClock(OTHER, NOON, NOON);
     node.time.advance(100);
-    assertEquals(NOON, node.proposed.getFirst().request().wallMillis(), 100.0);
+    long waitedMillis = node.proposed.getFirst().request().wallMillis() - NOON;
+    assertTrue(waitedMillis >= 0 && waitedMillis <= 100, waitedMillis + " ms");
     assertEquals(1, read.current);
   }
 

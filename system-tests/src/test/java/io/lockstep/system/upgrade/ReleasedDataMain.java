@@ -209,7 +209,7 @@ public final class ReleasedDataMain {
   }
 
   /** A node of the release. */
-  private final class Node implements AutoCloseable {
+  private static final class Node implements AutoCloseable {
     final Client client;
     private final Process process;
 

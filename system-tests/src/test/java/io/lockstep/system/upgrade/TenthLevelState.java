@@ -108,8 +108,9 @@ final class TenthLevelState extends LevelState {
     JsonNode writer = administrator.post(lock + ":acquire", "{" + DAY + "}");
     for (String owner : List.of("forced", "staying")) {
       String reader =
-          "{%s,\"mode\":\"shared\",\"keep\":true,\"queue_ttl\":\"24h\",\"owner\":\"%s\"}";
-      administrator.expect(202, "POST", lock + ":acquire", reader.formatted(DAY, owner));
+          "{%s,\"mode\":\"shared\",\"keep\":true,\"queue_ttl\":\"24h\",\"owner\":\"%s\"}"
+              .formatted(DAY, owner);
+      administrator.expect(202, "POST", lock + ":acquire", reader);
     }
     administrator.post(lock + ":release", "{\"token\":" + writer.get("token") + "}");
     JsonNode holder = read(lock).at("/holders/0");
@@ -153,7 +154,8 @@ final class TenthLevelState extends LevelState {
     assertEquals("anonymous", read(at("kv", "loopback")).get("author").asText());
     // The write also brings the time of the state up to date.
     administrator.post("/v1/touch/" + root + "expiring", "");
-    assertEquals(number("token-expiry"), expiryOfAgingToken(), (double) TOLERANCE.toMillis());
+    Duration moved = Duration.ofMillis(expiryOfAgingToken() - number("token-expiry"));
+    assertTrue(moved.abs().compareTo(TOLERANCE) <= 0, () -> "the expiry has moved by " + moved);
   }
 
   @Override
