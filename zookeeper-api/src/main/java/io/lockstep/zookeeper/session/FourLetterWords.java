@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers the commands that a client sends in place of a handshake. */
 final class FourLetterWords {
   /** Clients choose their features by this version. */
-  private static final String VERSION = "3.10.0-lockstep";
+  private static final String VERSION = "3.9.6-lockstep";
 
   private static final List<String> SERVED = List.of("srvr", "stat", "mntr", "conf", "envi");
   private static final List<String> NOT_SERVED =

@@ -181,7 +181,7 @@ class RefusalsTest {
                 List.of(
                     "zk_server_state\tstandalone", "zk_watch_count\t1", "zk_packets_received\t1")));
     assertTrue(word("conf").contains("clientPort=2181\n"));
-    assertTrue(word("envi").contains("\nzookeeper.version=3.10."));
+    assertTrue(word("envi").contains("\nzookeeper.version=3.9."));
     assertTrue(word("stat").contains("Connections: 2\n"));
     assertTrue(word("dump").contains("not in the whitelist"));
     assertEquals(1, loop.parts.stats().requests(OpCode.EXISTS));
