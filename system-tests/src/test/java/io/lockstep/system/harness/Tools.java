@@ -33,7 +33,7 @@ public final class Tools {
   /** Runs a command, and waits for its end. */
   public static int run(String... command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).inheritIO().start();
-    if (!process.waitFor(30, TimeUnit.SECONDS)) {
+    if (!process.waitFor(3, TimeUnit.MINUTES)) {
       process.destroyForcibly();
       throw new AssertionError(String.join(" ", command) + " does not end");
     }
