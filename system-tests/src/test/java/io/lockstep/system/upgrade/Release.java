@@ -1,6 +1,7 @@
 package io.lockstep.system.upgrade;
 
 import io.lockstep.kv.command.Level;
+import io.lockstep.ops.stall.Stalls;
 import io.lockstep.system.harness.Launcher;
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,6 +141,7 @@ public enum Release implements Launcher.Version {
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().remove("LOCKSTEP_JAVA_OPTS"); // Only the launcher applies it.
+    builder.environment().putIfAbsent(Stalls.VARIABLE, Stalls.THRESHOLD);
     return builder;
   }
 }
