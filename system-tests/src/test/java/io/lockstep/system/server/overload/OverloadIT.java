@@ -105,6 +105,9 @@ class OverloadIT {
     try {
       for (int i = 0; i < 3_800; i++) {
         clients.add(new SocketClient(follower, ""));
+        // A node gives a connection only 10 s for its first request.
+        clients.getLast().send(Variant.of("GET", "/livez", ""));
+        assertEquals(200, clients.getLast().receive(ANSWER_MILLIS).status());
       }
       leader.signal("STOP");
       try {
