@@ -15,6 +15,11 @@ concurrency:
 
 jobs:
   check:
+    # Together, these would not end within the time limit on a slow machine.
+    strategy:
+      fail-fast: false
+      matrix:
+        groups: ['', console clients simulation]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # .ci/run needs root on Debian 12. Its tests create network namespaces and mount disk images.
@@ -27,11 +32,11 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/tools
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.groups }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-reports
+          name: test-reports-${{ strategy.job-index }}
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports

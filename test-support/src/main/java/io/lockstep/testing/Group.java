@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 public enum Group {
   VERIFY(Level.VERIFY),
   SERVER(Level.CI, "system.server", "system.docs", "system.harness"),
-  CLIENTS(Level.CI, "system.clients"),
   UPGRADE(Level.CI, "system.upgrade"),
-  SIMULATION(Level.CI),
+  CONSOLE(Level.ALL),
+  CLIENTS(Level.ALL, "system.clients"),
+  SIMULATION(Level.ALL),
   FAULTS(Level.ALL, "system.faults"),
   CLIENT_FAULTS(Level.ALL),
   LIMITS(Level.ALL, "system.server.overload"),
