@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        groups: ['', console clients simulation]
+        groups: ['', server, clients simulation]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # .ci/run needs root on Debian 12. Its tests create network namespaces and mount disk images.

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [verify, server, upgrade, console, clients, simulation, faults, client-faults, limits, production, etcd, zookeeper, model, platforms, go-node, ha, packaging, kubernetes]
+        group: [verify, upgrade, server, clients, simulation, faults, client-faults, limits, production, etcd, zookeeper, model, platforms, go-node, ha, packaging, kubernetes]
         python: [oldest]
         include:
           - group: clients

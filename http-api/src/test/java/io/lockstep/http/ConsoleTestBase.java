@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Gives the tests of a class one browser, and sends their requests to the node that they use. */
 @ResourceLock("browser") // The subclasses share the static fields.
-@InGroup(Group.CONSOLE)
+@InGroup(Group.SERVER)
 abstract class ConsoleTestBase {
   static final HttpOptions OPTIONS = HttpOptions.listen("127.0.0.1", 0);
   static final int DESKTOP_WIDTH = 1280;

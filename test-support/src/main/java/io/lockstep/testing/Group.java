@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public enum Group {
   VERIFY(Level.VERIFY),
-  SERVER(Level.CI, "system.server", "system.docs", "system.harness"),
   UPGRADE(Level.CI, "system.upgrade"),
-  CONSOLE(Level.ALL),
+  SERVER(Level.ALL, "system.server", "system.docs", "system.harness"),
   CLIENTS(Level.ALL, "system.clients"),
   SIMULATION(Level.ALL),
   FAULTS(Level.ALL, "system.faults"),
