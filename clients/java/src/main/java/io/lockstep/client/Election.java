@@ -62,9 +62,9 @@ public interface Election {
   Leadership campaign(Duration wait) throws InterruptedException;
 
   /**
-   * Waits to be elected and runs the task on a new thread. If the leadership comes into doubt, the
-   * client interrupts the task, waits for its end, resigns and campaigns again. It keeps trying
-   * while the cluster is unreachable.
+   * Waits to be elected and runs the task on a new thread, which is virtual if the caller is. If
+   * the leadership comes into doubt, the client interrupts the task, waits for its end, resigns and
+   * campaigns again. It keeps trying while the cluster is unreachable.
    *
    * <p>If the task ends without such a doubt, the client resigns, and this method returns or throws
    * the task's exception.

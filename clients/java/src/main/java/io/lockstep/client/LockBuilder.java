@@ -113,9 +113,9 @@ public interface LockBuilder {
   Grant acquire(Duration wait) throws InterruptedException;
 
   /**
-   * Starts {@link #acquire} on a thread of the client. If you cancel or complete this future, the
-   * client leaves the queue, and releases a grant that came too late. If {@code cancel} returns
-   * false, the future may have a grant, which you must close.
+   * Starts {@link #acquire} on a thread of the client, which is virtual if the caller is. If you
+   * cancel or complete this future, the client leaves the queue, and releases a grant that came too
+   * late. If {@code cancel} returns false, the future may have a grant, which you must close.
    *
    * <p>Prefer {@link #runAsync}, which cannot leak the grant. Here, a function that has got the
    * grant must close it. The client releases it only if each stage whose function would get it has
@@ -130,7 +130,8 @@ public interface LockBuilder {
    * Acquires the lock, runs the task, and releases the lock when the task has ended. If the lock
    * comes into doubt, the client interrupts the task, and after a loss again until it ends,
    * beginning a quarter of the ttl after the first time. The task runs on a new thread, so it does
-   * not see the caller's thread-local state, such as a transaction.
+   * not see the caller's thread-local state, such as a transaction. That thread is virtual if the
+   * caller is.
    *
    * @throws BusyException when the wait is over; the task has not run
    * @throws GrantLostException if the lock was in doubt or lost before its release, even if the
@@ -153,9 +154,9 @@ public interface LockBuilder {
   <T> T call(Duration wait, Computation<T> task) throws InterruptedException;
 
   /**
-   * Starts {@link #run} on a thread of the client. The future completes after the release, or fails
-   * with the exception of {@code run}. The cause that {@code get} and {@code join} report for a
-   * failed task is the task's own exception, checked or not.
+   * Starts {@link #run} on a thread of the client, which is virtual if the caller is. The future
+   * completes after the release, or fails with the exception of {@code run}. The cause that {@code
+   * get} and {@code join} report for a failed task is the task's own exception, checked or not.
    *
    * <p>If you cancel or complete this future, also with a timeout, the client leaves the queue or
    * interrupts the task. It keeps the lock until the task has ended, which can be after the end of

@@ -94,8 +94,9 @@ public interface ShardGroup {
   ShardGroup listener(Listener listener);
 
   /**
-   * Sets the source of the tasks' threads, by default daemon threads of the platform. For thousands
-   * of shards, give {@code Thread.ofVirtual().factory()} on Java 21 or newer.
+   * Sets the source of the tasks' threads. By default they are virtual if the caller of {@link
+   * #run} is, and otherwise daemon threads of the platform. For thousands of shards, give {@code
+   * Thread.ofVirtual().factory()} on Java 21 or newer.
    */
   @CheckReturnValue
   ShardGroup threadFactory(ThreadFactory threads);

@@ -7,7 +7,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** Runs blocking calls for futures. The end of the future interrupts its call. */
+/**
+ * Runs blocking calls for futures, on a virtual thread if the caller is one. The end of the future
+ * interrupts its call.
+ */
 final class AsyncCalls {
   private AsyncCalls() {}
 
@@ -39,7 +42,9 @@ final class AsyncCalls {
           Thread.interrupted(); // No interrupt may hit the program's functions.
           Objects.requireNonNull(delivery.get()).run();
         };
-    if (!threads.tasks.tryExecuteNow(work)) {
+    if (TaskThreads.isCallerVirtual()) {
+      TaskThreads.likeCaller("task", work).start();
+    } else if (!threads.tasks.tryExecuteNow(work)) {
       future.completeExceptionally(Threads.noResources("start a thread"));
     }
   }

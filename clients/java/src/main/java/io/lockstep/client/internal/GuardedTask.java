@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +22,15 @@ final class GuardedTask<T extends @Nullable Object> {
   /** The time between interrupts of work that goes on after a loss. */
   static final Duration REMINDER_INTERVAL = Duration.ofMillis(100);
 
-  private enum Event {
-    DOUBT,
-    LOSS,
-    END
-  }
-
-  private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private @Nullable T result;
   private @Nullable Throwable failure;
   private boolean doubted;
+  private boolean lost;
+  private boolean ended;
+
+  /** The time of the last interrupt for doubt. */
+  private volatile long toldAt;
 
   private GuardedTask() {}
 
@@ -45,8 +45,9 @@ final class GuardedTask<T extends @Nullable Object> {
     boolean interrupted;
     try {
       Thread thread =
-          Threads.daemon(threadName, EnclosingGrants.inside(grant, () -> task.call(work)));
+          TaskThreads.likeCaller(threadName, EnclosingGrants.inside(grant, () -> task.call(work)));
       grant.leases.work.begin(grant, thread);
+      task.listen(thread, grant);
       grant.leases.api.threads.start(thread);
       interrupted = task.supervise(thread, grant);
       grant.workEnded(interrupted, task.failure);
@@ -109,44 +110,51 @@ final class GuardedTask<T extends @Nullable Object> {
     } catch (Throwable e) {
       failure = e;
     } finally {
-      events.add(Event.END);
+      events.add(() -> ended = true);
     }
   }
 
+  /** Interrupts the work once in doubt. A thread that has not started yet keeps that interrupt. */
+  private void listen(Thread thread, HeldGrant grant) {
+    Clock clock = grant.leases.api.settings().clock();
+    Executor stops = TaskThreads.forStops(events::add, grant.leases.api.threads);
+    Runnable stop =
+        () -> {
+          toldAt = clock.nanos();
+          thread.interrupt();
+        };
+    toldAt = clock.nanos();
+    grant.timer.onDoubt(grant.timer.signals, () -> stops.execute(stop));
+    grant.timer.onLost(grant.timer.signals, () -> events.add(() -> lost = true));
+  }
+
   /**
-   * Interrupts the work once in doubt, and repeatedly after a loss, once it has had time to clean
-   * up. It also passes the caller's interrupts on, and returns whether there was one.
+   * Handles the events until the work ends. After a loss it interrupts the work repeatedly, once
+   * that has had time to clean up. It also passes the caller's interrupts on, and returns whether
+   * there was one.
    */
   private boolean supervise(Thread thread, HeldGrant grant) {
-    LeaseTimer timer = grant.timer;
-    timer.onDoubt(timer.signals, () -> events.add(Event.DOUBT));
-    timer.onLost(timer.signals, () -> events.add(Event.LOSS));
     boolean interrupted = false;
-    boolean lost = false;
     int reminders = 0;
     Clock clock = grant.leases.api.settings().clock();
-    long toldAt = clock.nanos();
-    while (true) {
+    while (!ended) {
       try {
-        Event event =
+        Runnable event =
             events.poll(lost ? REMINDER_INTERVAL.toNanos() : Long.MAX_VALUE, TimeUnit.NANOSECONDS);
-        if (event == Event.END) {
-          return interrupted;
-        } else if (event == Event.LOSS) {
-          lost = true;
-          continue;
-        } else if (event == Event.DOUBT) {
-          toldAt = clock.nanos();
-        } else if (clock.nanos() - toldAt < timer.expiry().timeToStop()) {
-          continue;
-        } else if (reminders++ == 0) {
-          grant.leases.api.log.warn(goesOn(grant.id.subject()));
+        if (event != null) {
+          event.run();
+        } else if (clock.nanos() - toldAt >= grant.timer.expiry().timeToStop()) {
+          if (reminders++ == 0) {
+            grant.leases.api.log.warn(goesOn(grant.id.subject()));
+          }
+          thread.interrupt();
         }
       } catch (InterruptedException e) {
         interrupted = true;
+        thread.interrupt();
       }
-      thread.interrupt();
     }
+    return interrupted;
   }
 
   /** Returns the warning for work that has not ended after a loss. */

@@ -37,7 +37,7 @@ final class ShardClient {
         request,
         count,
         GiveBacks.Policy.DEFAULT,
-        task -> Threads.daemon("shard", task),
+        task -> TaskThreads.likeCaller("shard", task),
         reason -> {},
         new ShardGroup.Listener() {});
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,8 @@ final class ShardLoop implements WatchThread.Receiver {
     Thread releases = releaser.start(spares);
     try {
       Listeners signals = lease.timer.signals;
-      lease.timer.onDoubt(signals, () -> events.add(() -> tasks.stopAll(StopReason.DOUBT)));
+      Executor stops = TaskThreads.forStops(events::add, lease.api.threads);
+      lease.timer.onDoubt(signals, () -> stops.execute(this::stopForDoubt));
       lease.timer.onLost(signals, this::wake);
       lease.timer.onRenewed(signals, this::wake);
       watch.start(spares);
@@ -130,6 +132,12 @@ final class ShardLoop implements WatchThread.Receiver {
     } catch (RuntimeException | Error e) {
       fail(e);
     }
+  }
+
+  /** Any thread may call this. The loop then begins to remind the tasks. */
+  private void stopForDoubt() {
+    tasks.stopAll(StopReason.DOUBT);
+    wake();
   }
 
   private void applyState(List<Json> items) {

@@ -8,7 +8,6 @@ import io.lockstep.client.UnavailableException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -113,6 +112,7 @@ final class ShardTasks {
     entries.keySet().stream().filter(number -> !owned.contains(number)).forEach(this::ended);
   }
 
+  /** Any thread may call this. */
   void stopAll(StopReason reason) {
     threads.keySet().forEach(shard -> stop(shard, reason));
   }
@@ -162,9 +162,15 @@ final class ShardTasks {
   }
 
   private void stop(HeldShard shard, StopReason reason) {
-    if (shard.requestStop(reason)) {
-      stopping.interrupt(shard, Objects.requireNonNull(threads.get(shard)));
-    }
+    // The map makes this atomic, so a task that has just finished is not recorded as stopping.
+    threads.computeIfPresent(
+        shard,
+        (running, thread) -> {
+          if (running.requestStop(reason)) {
+            stopping.interrupt(running, thread);
+          }
+          return thread;
+        });
   }
 
   /** Runs on the task's thread. */

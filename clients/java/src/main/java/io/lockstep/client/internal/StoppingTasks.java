@@ -2,8 +2,8 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Grant.State;
 import io.lockstep.client.Shard;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Follows the tasks of a worker that were told to stop. The state belongs to the event loop. */
 final class StoppingTasks {
@@ -12,19 +12,20 @@ final class StoppingTasks {
   private static final class Stop {
     final Thread thread;
     final long toldAt;
-    long interruptedAt;
+    volatile long interruptedAt;
     boolean reportedOverdue;
     boolean reportedLost;
 
     Stop(Thread thread, long toldAt) {
       this.toldAt = toldAt;
+      this.interruptedAt = toldAt;
       this.thread = thread;
     }
   }
 
   private final WorkerLease lease;
   private final Clock clock;
-  private final Map<HeldShard, Stop> stops = new HashMap<>();
+  private final Map<HeldShard, Stop> stops = new ConcurrentHashMap<>();
   private long remindAt = System.nanoTime();
 
   StoppingTasks(WorkerLease lease) {
@@ -32,6 +33,7 @@ final class StoppingTasks {
     this.clock = lease.api.settings().clock();
   }
 
+  /** Any thread may call this. */
   void interrupt(HeldShard shard, Thread thread) {
     stops.computeIfAbsent(shard, key -> new Stop(thread, clock.nanos())).interruptedAt =
         clock.nanos();

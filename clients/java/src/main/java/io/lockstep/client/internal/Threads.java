@@ -14,7 +14,7 @@ final class Threads {
   final Workers renewals;
   final Workers cleanups;
 
-  /** Runs the listeners for doubt and loss. */
+  /** Runs the listeners for doubt and loss, and stops the tasks of virtual threads. */
   final Workers warnings;
 
   final Workers renewalListeners;
