@@ -1,5 +1,7 @@
 package io.lockstep.raft.node;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -7,6 +9,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * task runs once.
  */
 public final class CoalescedTask {
+  /** The tasks that {@link #scheduleAtEndOf} holds back. */
+  private static final ScopedValue<List<CoalescedTask>> HELD = ScopedValue.newInstance();
+
   private final Loop loop;
   private final Runnable task;
   private final Runnable turn = this::run;
@@ -19,8 +24,27 @@ public final class CoalescedTask {
 
   /** Callable from any thread. The work for the task must be queued before this call. */
   public void schedule() {
-    if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+    if (HELD.isBound()) {
+      List<CoalescedTask> held = HELD.get();
+      if (!held.contains(this)) {
+        held.add(this);
+      }
+    } else if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
       loop.execute(turn);
+    }
+  }
+
+  /**
+   * Runs {@code work}, which must be short, and delays its calls of {@link #schedule} until it
+   * ends. So a loop wakes once, and finds all that {@code work} has queued. Other threads can still
+   * schedule the same tasks at once.
+   */
+  public static void scheduleAtEndOf(Runnable work) {
+    List<CoalescedTask> held = new ArrayList<>();
+    try {
+      ScopedValue.where(HELD, held).run(work);
+    } finally {
+      held.forEach(CoalescedTask::schedule);
     }
   }
 
