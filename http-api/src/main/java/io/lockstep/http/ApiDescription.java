@@ -38,6 +38,7 @@ public final class ApiDescription {
           "sequence-state",
           "lists",
           "watches",
+          "batch",
           "cluster",
           "users",
           "quotas",

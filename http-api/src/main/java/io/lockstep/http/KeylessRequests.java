@@ -1,5 +1,6 @@
 package io.lockstep.http;
 
+import io.lockstep.frontend.batch.Batch;
 import io.lockstep.frontend.server.Exchange;
 import java.util.List;
 import java.util.Objects;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that a node serves while it loads a snapshot: those about the node itself, and the
- * renewals, releases and deletes, which the leader answers.
+ * renewals, releases and deletes, which the leader answers. Each call in a batch is judged alone.
  */
 final class KeylessRequests {
   private static final List<String> VERBS = List.of("renew", "release", "resign", "done");
@@ -24,7 +25,10 @@ final class KeylessRequests {
     return switch (exchange.method()) {
       case "GET", "HEAD" -> path.equals("/v1/cluster") || path.equals("/v1/diagnostics");
       case "DELETE" -> DELETES_THAT_READ.stream().noneMatch(path::startsWith);
-      case "POST" -> path.startsWith("/v1/touch") || hasVerb(path, exchange.target().rawQuery());
+      case "POST" ->
+          path.equals(Batch.PATH)
+              || path.startsWith("/v1/touch")
+              || hasVerb(path, exchange.target().rawQuery());
       default -> false;
     };
   }

@@ -11,6 +11,7 @@ import static io.lockstep.http.shards.ShardsResource.withBody;
 
 import io.lockstep.frontend.auth.NetworkExposure;
 import io.lockstep.frontend.backup.Backups;
+import io.lockstep.frontend.batch.Batch;
 import io.lockstep.frontend.dispatch.PortProtocol;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
@@ -97,8 +98,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * The operations of the HTTP API, one in each row. {@link Router#add} explains a row. The header
- * {@code Allow} and the error for an unknown verb follow the order of the rows.
+ * The operations of the HTTP API, one in each row. {@link Router#addBatchable} explains a row. The
+ * header {@code Allow} and the error for an unknown verb follow the order of the rows.
  */
 final class RouteTable {
   private static final PathRules KEY = DEFAULT.refusing(UnsupportedHeaders.NOTHING);
@@ -119,6 +120,7 @@ final class RouteTable {
   private static final PathRules QUOTA = JSON.refusing(UnsupportedHeaders.OF_QUOTAS);
   private static final PathRules NODE = DEFAULT.with(LOCAL);
   private static final PathRules PAGE = NODE.with(PUBLIC);
+  private static final PathRules BATCH = NODE.with(PUBLIC).refusing(UnsupportedHeaders.OF_BATCH);
   private static final PathRules HEALTH = PAGE.with(HEALTH_CHECK);
 
   /** The objects that all event loops share. */
@@ -167,6 +169,7 @@ final class RouteTable {
   static Router newRouter(Shared shared, HttpLoop loop) {
     RouteTable table = new RouteTable(shared, loop);
     table.addKeys();
+    table.addBatch();
     table.addLeases();
     table.addLocks();
     table.addWatches();
@@ -189,29 +192,33 @@ final class RouteTable {
     var put = new KvPut(coordinator, mutations);
     var delete = new KvDelete(mutations);
     var touch = new TouchResource(mutations);
-    add("GET /v1/kv/*", KEY, get::serve);
-    add("PUT /v1/kv/*", KEY, put::serve);
-    add("DELETE /v1/kv/*", KEY, delete::serve);
-    add("GET /v1/kv", KEY, get::serve);
-    add("PUT /v1/kv", KEY, put::serve);
-    add("DELETE /v1/kv", KEY, delete::serve);
+    addBatchable("GET /v1/kv/*", KEY, get::serve);
+    addBatchable("PUT /v1/kv/*", KEY, put::serve);
+    addBatchable("DELETE /v1/kv/*", KEY, delete::serve);
+    addBatchable("GET /v1/kv", KEY, get::serve);
+    addBatchable("PUT /v1/kv", KEY, put::serve);
+    addBatchable("DELETE /v1/kv", KEY, delete::serve);
     add("POST /v1/touch/*", TOUCH, touch::serve);
     add("POST /v1/touch", TOUCH, touch::serve);
     add("POST /v1/txn", CONDITIONAL, new TxnResource(coordinator, mutations)::serve);
-    add(
+    addBatchable(
         "POST /v1/counters/{name}:add",
         CONDITIONAL,
         new CountersResource(coordinator, mutations)::serve);
   }
 
+  private void addBatch() {
+    add("POST /v1/batch", BATCH, Batch::serve);
+  }
+
   private void addLeases() {
     var leases = new LeasesResource(coordinator, mutations, reads);
     add("GET /v1/leases", JSON, new LeasePages(reads)::serve);
-    add("POST /v1/leases", JSON, leases::grant);
+    addBatchable("POST /v1/leases", JSON, leases::grant);
     add("POST /v1/leases:renew", JSON, leases::renewMany);
     add("GET /v1/leases/{id}", JSON, leases::show);
     add("POST /v1/leases/{id}:renew", JSON, leases::renew);
-    add("DELETE /v1/leases/{id}", JSON, leases::revoke);
+    addBatchable("DELETE /v1/leases/{id}", JSON, leases::revoke);
   }
 
   private void addLocks() {
@@ -222,8 +229,8 @@ final class RouteTable {
     add("GET /v1/locks", ALL_LOCKS, ListResource.of(reads, LockKind.LOCK)::serve);
     add("POST /v1/locks:acquire", JSON, locks::acquireTogether);
     add("GET /v1/locks/{name}", LOCK, locks::get);
-    add("POST /v1/locks/{name}:acquire", LOCK, locks::acquire);
-    add("POST /v1/locks/{name}:release", LOCK, locks::release);
+    addBatchable("POST /v1/locks/{name}:acquire", LOCK, locks::acquire);
+    addBatchable("POST /v1/locks/{name}:release", LOCK, locks::release);
     add("POST /v1/locks/{name}:renew", LOCK, locks::renew);
     add("DELETE /v1/locks/{name}", LOCK, locks::delete);
     add("GET /v1/elections", JSON, ListResource.of(reads, LockKind.ELECTION)::serve);
@@ -236,8 +243,8 @@ final class RouteTable {
     add("DELETE /v1/elections/{name}", LOCK, elections::delete);
     add("GET /v1/semaphores", JSON, ListResource.of(reads, LockKind.SEMAPHORE)::serve);
     add("GET /v1/semaphores/{name}", LOCK, semaphores::get);
-    add("POST /v1/semaphores/{name}:acquire", LOCK, semaphores::acquire);
-    add("POST /v1/semaphores/{name}:release", LOCK, semaphores::release);
+    addBatchable("POST /v1/semaphores/{name}:acquire", LOCK, semaphores::acquire);
+    addBatchable("POST /v1/semaphores/{name}:release", LOCK, semaphores::release);
     add("POST /v1/semaphores/{name}:renew", LOCK, semaphores::renew);
     add("DELETE /v1/semaphores/{name}", LOCK, semaphores::delete);
     add("GET /v1/lock-reports/problems", JSON, reports::problems);
@@ -267,7 +274,7 @@ final class RouteTable {
     var ids = new IdsResource(mutations, reads);
     add("GET /v1/ids", JSON, list(ObjectKind.SEQUENCE, IdsResource::list));
     add("GET /v1/ids/{name}", JSON, ids::show);
-    add("POST /v1/ids/{name}:next", JSON, ids::next);
+    addBatchable("POST /v1/ids/{name}:next", JSON, ids::next);
     add("POST /v1/ids/{name}:set", JSON, ids::set);
     add("GET /v1/latches", JSON, list(ObjectKind.LATCH, LatchesResource::list));
     add("GET /v1/latches/{name}", JSON, latches::show);
@@ -290,7 +297,7 @@ final class RouteTable {
     add("DELETE /v1/worker-ids/{pool}", JSON, workerIds::remove);
     add("GET /v1/fences", JSON, list(ObjectKind.FENCE, FencesResource::list));
     add("GET /v1/fences/{resource}", JSON, fences::show);
-    add("POST /v1/fences/{resource}:advance", JSON, fences::advance);
+    addBatchable("POST /v1/fences/{resource}:advance", JSON, fences::advance);
   }
 
   private void addShards() {
@@ -435,6 +442,10 @@ final class RouteTable {
 
   private void add(String row, PathRules rules, Consumer<Exchange> handler) {
     router.add(row, rules, handler);
+  }
+
+  private void addBatchable(String row, PathRules rules, Consumer<Exchange> handler) {
+    router.addBatchable(row, rules, handler);
   }
 
   private Consumer<Exchange> list(ObjectKind kind, Consumer<ListPage> writer) {

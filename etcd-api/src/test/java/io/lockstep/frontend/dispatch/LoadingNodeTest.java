@@ -83,6 +83,7 @@ class LoadingNodeTest {
                 "GET /v1/diagnostics",
                 "GET /v1/problems",
                 "GET /v1/problems/x",
+                "POST /v1/batch",
                 "POST /v1/elections/x:renew",
                 "POST /v1/elections/x:resign",
                 "POST /v1/leases/x:renew",

@@ -11,6 +11,7 @@ import io.lockstep.frontend.connection.RequestDefect;
 import io.lockstep.frontend.request.HeaderNames;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.Problems;
 import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.frontend.resource.Router;
 import io.lockstep.frontend.server.AccessControl;
@@ -83,6 +84,7 @@ public final class RequestDispatcher {
     this.recovery = recovery;
     this.preparation = preparation;
     this.handshakes = new Handshakes(loop, parts.tls());
+    loop.onCall(call -> call.run(() -> serveCall(call)));
     AccessControl access = parts.access();
     if (access != null) {
       loop.onSweep(nowNanos -> recheck(access));
@@ -215,8 +217,9 @@ public final class RequestDispatcher {
    * never after a response with status 503.
    */
   static boolean wantsEvents(Exchange exchange) {
-    return exchange.headers(HttpHeaders.ACCEPT).stream()
-        .anyMatch(HeaderNames.EVENT_STREAM.toString()::equalsIgnoreCase);
+    return !exchange.isInBatch()
+        && exchange.headers(HttpHeaders.ACCEPT).stream()
+            .anyMatch(HeaderNames.EVENT_STREAM.toString()::equalsIgnoreCase);
   }
 
   private static Problem tooMany(int limit) {
@@ -229,16 +232,10 @@ public final class RequestDispatcher {
   }
 
   private Problem problemOf(RequestDefect defect, Exchange exchange) {
-    int targetMax = loop.options().sizes().targetBytesMax();
-    int headersMax = loop.options().sizes().headerBytesMax();
+    HttpOptions.Sizes sizes = loop.options().sizes();
     return switch (defect) {
-      case TARGET_TOO_LONG ->
-          Problem.of(
-                  ProblemCode.TARGET_TOO_LONG, "the request line is over " + targetMax + " bytes")
-              .with("limit", targetMax);
-      case HEADERS_TOO_LARGE ->
-          Problem.of(ProblemCode.HEADERS_TOO_LARGE, "the headers are over " + headersMax + " bytes")
-              .with("limit", headersMax);
+      case TARGET_TOO_LONG -> Problems.targetTooLong(sizes.targetBytesMax());
+      case HEADERS_TOO_LARGE -> Problems.headersTooLarge(sizes.headerBytesMax());
       case MALFORMED ->
           Problem.of(
               ProblemCode.MALFORMED_HTTP,
@@ -254,6 +251,15 @@ public final class RequestDispatcher {
       recovery.delay(exchange, () -> authenticate(exchange));
     } else {
       authenticate(exchange);
+    }
+  }
+
+  /** The batch has passed the checks of the connection, the certificate and the origin. */
+  private void serveCall(Exchange call) {
+    if (recovery.blocks(call)) {
+      recovery.delay(call, () -> router.serve(call));
+    } else {
+      router.serve(call);
     }
   }
 

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * fields that it knows; {@link #finish} then refuses all others.
  */
 public final class JsonBody {
+  /** The error for a string that UTF-8 cannot encode. */
+  public static final String HALF_OF_A_PAIR =
+      "contains half of a surrogate pair, which is not a character";
+
   private static final long EXACT_MAX = (1L << 53) - 1;
 
   /**
@@ -95,7 +99,7 @@ public final class JsonBody {
    */
   private String requireEncodable(String name, String text) {
     if (!Utf8.encodable(text)) {
-      throw refuse(name, "contains half of a surrogate pair, which is not a character");
+      throw refuse(name, HALF_OF_A_PAIR);
     }
     return text;
   }
@@ -239,7 +243,7 @@ public final class JsonBody {
       throw refuse(name, "must be an array of strings");
     }
     if (array.size() > countMax) {
-      throw tooMany(name, countMax);
+      throw tooMany(path + name, countMax);
     }
     List<String> texts = new ArrayList<>(array.size());
     for (JsonNode item : array) {
@@ -261,7 +265,7 @@ public final class JsonBody {
       throw refuse(name, "must be an array of objects");
     }
     if (array.size() > countMax) {
-      throw tooMany(name, countMax);
+      throw tooMany(path + name, countMax);
     }
     List<JsonBody> objects = new ArrayList<>(array.size());
     for (int i = 0; i < array.size(); i++) {
@@ -290,7 +294,7 @@ public final class JsonBody {
       throw refuse(name, "must be an object of strings");
     }
     if (object.size() > countMax) {
-      throw tooMany(name, countMax);
+      throw tooMany(path + name, countMax);
     }
     for (Map.Entry<String, JsonNode> entry : object.properties()) {
       if (entry.getValue().isTextual()) {
@@ -303,11 +307,11 @@ public final class JsonBody {
     return texts;
   }
 
-  private ProblemException tooMany(String name, int countMax) {
+  /** The exception for a field with more than {@code countMax} items. */
+  public static ProblemException tooMany(String name, int countMax) {
     return new ProblemException(
-        Problem.of(
-                ProblemCode.TOO_MANY_ITEMS, path + name + " has more than " + countMax + " items")
-            .with("field", path + name)
+        Problem.of(ProblemCode.TOO_MANY_ITEMS, name + " has more than " + countMax + " items")
+            .with("field", name)
             .with("limit", countMax));
   }
 
@@ -455,14 +459,19 @@ public final class JsonBody {
     for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       if (!knownNames.contains(name) && has(name)) {
-        String shown = path + Utf8.printable(name.length() <= 64 ? name : name.substring(0, 64));
-        throw new ProblemException(
-            Problem.of(
-                    ProblemCode.UNKNOWN_FIELD,
-                    "there is no field '" + shown + "' here" + Alternatives.only(knownNames))
-                .with("field", shown));
+        throw unknown(path, name, knownNames);
       }
     }
+  }
+
+  /** The exception for an unknown field of the object whose fields have the prefix {@code path}. */
+  public static ProblemException unknown(String path, String name, List<String> knownNames) {
+    String shown = path + Utf8.printable(name.length() <= 64 ? name : name.substring(0, 64));
+    return new ProblemException(
+        Problem.of(
+                ProblemCode.UNKNOWN_FIELD,
+                "there is no field '" + shown + "' here" + Alternatives.only(knownNames))
+            .with("field", shown));
   }
 
   /** The exception for an invalid field of this object. */

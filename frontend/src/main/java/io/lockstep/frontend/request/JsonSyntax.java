@@ -2,6 +2,7 @@ package io.lockstep.frontend.request;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -14,10 +15,9 @@ import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Parses JSON strictly, and explains errors with their position. */
-final class JsonSyntax {
+public final class JsonSyntax {
   /** Bounds the time and memory of parsing. The largest valid body has a fifth as many. */
   private static final int TOKENS_MAX = 100_000;
 
@@ -40,20 +40,48 @@ final class JsonSyntax {
           .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
           .build();
 
+  /** Its parsers report offsets in bytes, and leave repeated names to their callers. */
+  private static final JsonFactory STREAMS =
+      JsonFactory.builder()
+          .streamReadConstraints(MAPPER.getFactory().streamReadConstraints())
+          .disable(JsonFactory.Feature.CHARSET_DETECTION)
+          .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+          .build();
+
   private static final Pattern UNEXPECTED =
       Pattern.compile(
           "^(?:Unexpected character \\(|Unrecognized token |Non-standard token )'(.{1,32})'");
 
+  /** Reads JSON from a source. */
+  public interface Reader<S, T> {
+    T read(S source) throws IOException;
+  }
+
   private JsonSyntax() {}
 
   /** Parses {@code body}. Throws if it is not valid JSON. */
-  static @Nullable JsonNode read(Bytes body) {
+  static JsonNode read(Bytes body) {
+    return parse(body, MAPPER::readTree);
+  }
+
+  /** Passes the tokens of {@code body} to {@code reader}. Throws if they are not valid JSON. */
+  public static <T> T stream(Bytes body, Reader<JsonParser, T> reader) {
+    return parse(
+        body,
+        bytes -> {
+          try (JsonParser parser = STREAMS.createParser(bytes)) {
+            return reader.read(parser);
+          }
+        });
+  }
+
+  private static <T> T parse(Bytes body, Reader<byte[], T> reader) {
     if (!Utf8.valid(body)) {
       // Jackson would accept other encodings, and overlong sequences.
       throw new ProblemException(ProblemCode.BAD_JSON, "the body must be JSON in UTF-8");
     }
     try {
-      return MAPPER.readTree(body.toArray());
+      return reader.read(body.toArray());
     } catch (StreamConstraintsException e) {
       throw new ProblemException(
           ProblemCode.BAD_JSON, "the body " + exceededLimit(e) + reasonAndPosition(e));

@@ -141,6 +141,16 @@ public final class JsonWriter {
     return this;
   }
 
+  /** Writes the first {@code length} bytes of {@code json}, which are one JSON value. */
+  public JsonWriter raw(Bytes json, int length) {
+    writeSeparator();
+    reserve(length);
+    json.copyTo(0, array, size, length);
+    size += length;
+    comma = true;
+    return this;
+  }
+
   /** Writes ASCII text that is not part of a JSON value, such as line ends between values. */
   public JsonWriter plain(String ascii) {
     ascii(ascii);

@@ -296,6 +296,11 @@ public enum ProblemCode {
       422,
       "Not allowed",
       "The request is well-formed, but a value or a combination of values is not allowed."),
+  NOT_BATCHABLE(
+      422,
+      "Not batchable",
+      "A batch cannot carry this call, or the node has no room for the batch. Nothing was done:"
+          + " send the call as a request of its own."),
   LOCK_HELD(
       423,
       "Lock held",

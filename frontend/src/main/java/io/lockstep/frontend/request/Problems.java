@@ -21,6 +21,23 @@ public final class Problems {
 
   private Problems() {}
 
+  public static Problem targetTooLong(int bytesMax) {
+    return Problem.of(
+            ProblemCode.TARGET_TOO_LONG, "the request line is over " + bytesMax + " bytes")
+        .with("limit", bytesMax);
+  }
+
+  public static Problem headersTooLarge(int bytesMax) {
+    return Problem.of(ProblemCode.HEADERS_TOO_LARGE, "the headers are over " + bytesMax + " bytes")
+        .with("limit", bytesMax);
+  }
+
+  /** The error for a call that can pass only as a request of its own. */
+  public static Problem notBatchable(String reason) {
+    return Problem.of(
+        ProblemCode.NOT_BATCHABLE, reason + ": send the call as a request of its own");
+  }
+
   /** The problem of a request that was refused without being executed. */
   public static Problem of(RequestRefusal refusal) {
     Problem problem =

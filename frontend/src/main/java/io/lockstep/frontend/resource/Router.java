@@ -44,8 +44,20 @@ public final class Router {
     protocols.add(new Protocol(accepts, handler));
   }
 
+  /** As {@link #addBatchable}, for an operation that a batch cannot carry. */
+  public Router add(String row, PathRules rules, Consumer<Exchange> handler) {
+    return addBatchable(
+        row,
+        rules,
+        exchange -> {
+          exchange.refuseInBatch("this operation");
+          handler.accept(exchange);
+        });
+  }
+
   /**
-   * Adds an operation.
+   * Adds an operation that may also be a call in a batch. If a request would wait, stream, or
+   * change something with a large response, its handler calls {@link Exchange#refuseInBatch}.
    *
    * @param row the method, the path and the verb, as in {@code POST /v1/locks/{name}:acquire}. The
    *     row is also the label in metrics and logs. The parameter {@code *} does not appear in the
@@ -53,7 +65,7 @@ public final class Router {
    * @param rules the same object for all rows of a path
    * @param handler responds now or later, or throws {@link ProblemException}
    */
-  public Router add(String row, PathRules rules, Consumer<Exchange> handler) {
+  public Router addBatchable(String row, PathRules rules, Consumer<Exchange> handler) {
     Matcher parts = ROW.matcher(row);
     Invariant.check(parts.matches(), "a row has a method and a path");
     String method = parts.group("method");
@@ -110,7 +122,7 @@ public final class Router {
 
   public void serve(Exchange exchange) {
     for (Protocol protocol : protocols) {
-      if (protocol.accepts().test(exchange)) {
+      if (!exchange.isInBatch() && protocol.accepts().test(exchange)) {
         UnsupportedHeaders.CONDITIONS.check(exchange);
         protocol.handler().accept(exchange);
         return;

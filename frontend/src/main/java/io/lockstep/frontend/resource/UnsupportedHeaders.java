@@ -61,6 +61,9 @@ public record UnsupportedHeaders(
   public static final UnsupportedHeaders OF_IMPORT =
       onAnyCondition("an import has no conditions", "an import is safe to repeat without it");
 
+  public static final UnsupportedHeaders OF_BATCH =
+      onAnyCondition("put it into the headers of a call", "give each call a key of its own");
+
   /** Refuses all conditional headers, and gives {@code reason} for each of them. */
   public static UnsupportedHeaders onAnyCondition(String reason, @Nullable String idempotencyKey) {
     return new UnsupportedHeaders(reason, reason, idempotencyKey);

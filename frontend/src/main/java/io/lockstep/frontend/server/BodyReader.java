@@ -65,7 +65,9 @@ final class BodyReader implements BodyListener {
       int hint = (int) Math.min(declared < 0 ? 1024 : declared, FIRST_BYTES_MAX);
       long now = exchange.serverContext().nodeInfo().nanoTime();
       BodyReader reader = new BodyReader(exchange, bytesMax, tooLargeCode, hint, now, then);
-      exchange.loop().addBody(reader);
+      if (!exchange.isInBatch()) { // The body of a call has arrived, so it needs no timeout.
+        exchange.loop().addBody(reader);
+      }
       exchange.channel().read(reader);
     }
   }
@@ -118,7 +120,7 @@ final class BodyReader implements BodyListener {
       int grown = Math.min(bytesMax, wanted);
       Problem refusal = reserve(grown);
       if (refusal != null) {
-        refuse(refusal);
+        refuse(exchange.isBatch() ? BatchCalls.noRoom() : refusal);
         return;
       }
       array = Arrays.copyOf(array, grown);
@@ -149,8 +151,10 @@ final class BodyReader implements BodyListener {
       array = EMPTY;
       exchange.record().bodyRead();
       boolean isValue = tooLargeCode == ProblemCode.VALUE_TOO_LARGE;
-      long needed = isValue ? RequestMemory.ofValue(body) : RequestMemory.ofJson(body);
-      if (memory.reserve(exchange, needed)) {
+      // A batch reserves its memory when it has counted its calls.
+      if (exchange.isBatch()
+          || memory.reserve(
+              exchange, isValue ? RequestMemory.ofValue(body) : RequestMemory.ofJson(body))) {
         exchange.run(() -> whenRead.accept(body));
       } else {
         exchange.problem(RequestMemory.exhausted());

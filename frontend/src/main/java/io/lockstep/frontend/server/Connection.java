@@ -66,7 +66,7 @@ public final class Connection {
 
   /** Creates the exchange of a new request. */
   public Exchange begin(RequestChannel request, ServerContext parts) {
-    Exchange exchange = new Exchange(request, this, loop, parts);
+    Exchange exchange = new Exchange(request, this, loop, parts, null);
     exchanges.add(exchange);
     sawRequest = true;
     loop.connectionSweep().resume(this);

@@ -10,6 +10,7 @@ import io.lockstep.frontend.request.PathParameter;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
+import io.lockstep.frontend.request.Problems;
 import io.lockstep.frontend.request.Query;
 import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.frontend.request.RequestOutcome;
@@ -45,6 +46,13 @@ public final class Exchange {
   private final RequestRecord record;
   private final RequestIdentity identity;
   private final RequestAccess access;
+
+  /** The batch that carries this request; null if it has come alone. */
+  private final @Nullable BatchCalls carrier;
+
+  /** The calls of this request; null unless it is a batch. */
+  private @Nullable BatchCalls calls;
+
   private @Nullable RequestQuota quota;
   private @Nullable StreamAccess streamAccess;
   private @Nullable AuditRecord auditRecord;
@@ -59,13 +67,19 @@ public final class Exchange {
   private @Nullable Runnable onDisconnect;
   private @Nullable Runnable onDismissal;
 
-  Exchange(RequestChannel channel, Connection connection, HttpLoop loop, ServerContext parts) {
+  Exchange(
+      RequestChannel channel,
+      Connection connection,
+      HttpLoop loop,
+      ServerContext parts,
+      @Nullable BatchCalls carrier) {
     this.channel = channel;
     this.response = new Response(this, channel, parts.nodeInfo());
     this.connection = connection;
     this.loop = loop;
     this.serverContext = parts;
-    this.record = new RequestRecord(this, parts);
+    this.carrier = carrier;
+    this.record = new RequestRecord(this, parts, carrier == null ? null : carrier.batch().record());
     this.identity = new RequestIdentity(this);
     this.access = new RequestAccess(this, identity);
   }
@@ -135,6 +149,32 @@ public final class Exchange {
   /** The stream or connection that carries this request. */
   public RequestChannel channel() {
     return channel;
+  }
+
+  /** Makes this request a batch. Call this before the body is read. */
+  public BatchCalls carryCalls() {
+    calls = new BatchCalls(this, connection);
+    return calls;
+  }
+
+  boolean isBatch() {
+    return calls != null;
+  }
+
+  /** Whether this request is a call in a batch. */
+  public boolean isInBatch() {
+    return carrier != null;
+  }
+
+  @Nullable BatchCalls carrier() {
+    return carrier;
+  }
+
+  /** Throws if this request is a call in a batch, which cannot carry {@code what}. */
+  public void refuseInBatch(String what) {
+    if (carrier != null) {
+      throw new ProblemException(Problems.notBatchable("a batch cannot carry " + what));
+    }
   }
 
   public Response response() {
@@ -438,13 +478,15 @@ public final class Exchange {
 
   /** Closes the connection after its open requests. The response announces the close. */
   public void closeAfterAnswer() {
-    channel.announceClose();
-    connection.closeAfterAnswer();
+    if (carrier == null || !carrier.batch().channel.isHeadWritten()) {
+      channel.announceClose();
+      connection.closeAfterAnswer();
+    }
   }
 
   /** Ignores the unread part of the request. With HTTP/1.1, no other request can follow then. */
   void ignoreRestOfRequest() {
-    if (!channel.isHttp2()) {
+    if (!channel.isHttp2() && carrier == null) {
       closeAfterAnswer();
     }
   }
@@ -483,6 +525,9 @@ public final class Exchange {
       over = true;
       releaseShares();
       record.disconnected();
+      if (calls != null) {
+        calls.disconnected();
+      }
       Runnable action = onDisconnect;
       onDisconnect = null;
       if (action != null) {

@@ -3,6 +3,7 @@ package io.lockstep.frontend.server;
 import io.lockstep.frontend.connection.UnsentLimit;
 import io.lockstep.frontend.request.DateText;
 import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.raft.Invariant;
 import io.lockstep.raft.vertx.VertxInternals;
 import io.lockstep.service.StepwiseWalk;
 import io.vertx.core.Context;
@@ -57,6 +58,7 @@ public final class HttpLoop {
   private final List<Supplier<List<Runnable>>> otherConnections = new ArrayList<>();
   private final List<BooleanSupplier> closeConditions = new ArrayList<>();
   private final ConnectionSweep connectionSweep;
+  private @Nullable Consumer<Exchange> callServer;
   private @Nullable GradualStop gradualStop;
   private boolean stopAnnounced;
   private boolean closing;
@@ -160,6 +162,16 @@ public final class HttpLoop {
   /** Calls {@code sweep} with the current time a few times per second. */
   public void onSweep(LongConsumer sweep) {
     sweeps.add(sweep);
+  }
+
+  /** Sets the code that {@link #serveCall} runs. */
+  public void onCall(Consumer<Exchange> server) {
+    callServer = server;
+  }
+
+  /** Passes a call in a batch to its route. */
+  public void serveCall(Exchange call) {
+    Invariant.present(callServer, "a loop that serves requests has a dispatcher").accept(call);
   }
 
   /** Calls {@code action} when this node begins to stop. */

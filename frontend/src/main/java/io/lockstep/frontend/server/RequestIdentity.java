@@ -150,6 +150,11 @@ public final class RequestIdentity implements Supplier<Caller> {
     return needsToken;
   }
 
+  /** Records that this call has passed the check of the certificate with its batch. */
+  void admittedAs(RequestIdentity batch) {
+    needsToken = batch.needsToken;
+  }
+
   /** Whether {@link #replacesCertificate} has returned true. */
   boolean needsToken() {
     return needsToken;

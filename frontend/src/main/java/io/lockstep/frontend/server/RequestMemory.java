@@ -79,10 +79,30 @@ public final class RequestMemory {
     return reserve(exchange, new Reservation(requestBytes, bytes), limitFor(bytes));
   }
 
+  /** As {@link #reserve}, but keeps the present reservation if the budget is used up. */
+  boolean raise(Exchange exchange, long bytes) {
+    Reservation held = reservations.get(exchange);
+    long heldBytes = held == null ? 0 : held.bytes();
+    if (bytes <= Math.max(SMALL_BYTES, heldBytes) || exchange.isOver()) {
+      return true;
+    }
+    long others = requestBytes.getAndAdd(bytes - heldBytes) - heldBytes;
+    if (!fits(others, bytes, limitFor(bytes))) {
+      requestBytes.addAndGet(heldBytes - bytes);
+      return false;
+    }
+    reservations.put(exchange, new Reservation(requestBytes, bytes));
+    return true;
+  }
+
+  /** A request that is alone always fits, so that a retry can succeed. */
+  private static boolean fits(long others, long bytes, long limit) {
+    return others <= 0 || others + bytes <= limit;
+  }
+
   private boolean reserve(Exchange exchange, Reservation wanted, long limit) {
     long others = wanted.budget().getAndAdd(wanted.bytes());
-    // A request that is alone always fits, so that a retry can succeed.
-    if (others > 0 && others + wanted.bytes() > limit) {
+    if (!fits(others, wanted.bytes(), limit)) {
       wanted.budget().addAndGet(-wanted.bytes());
       return false;
     }
@@ -152,16 +172,16 @@ public final class RequestMemory {
   }
 
   /**
-   * Releases the reservation of a request whose response has begun, unless it holds watches. Moves
-   * that of a waiting request to the other budget, and ends the wait if that is used up. Returns
-   * whether the request still counts towards the budget of requests.
+   * Releases the reservation of a request whose response has begun, unless it holds watches or
+   * calls. Moves that of a waiting request to the other budget, and ends the wait if that is used
+   * up. Returns whether the request still counts towards the budget of requests.
    */
   boolean sweep(Exchange exchange) {
     Reservation held = reservations.get(exchange);
     if (held == null || !held.budget().equals(requestBytes)) {
       return false;
     }
-    if (exchange.isOver() || exchange.channel().isHeadWritten()) {
+    if (exchange.isOver() || exchange.channel().isHeadWritten() && !exchange.isBatch()) {
       release(exchange);
       return false;
     }

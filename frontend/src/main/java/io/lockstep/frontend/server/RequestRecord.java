@@ -41,11 +41,12 @@ public final class RequestRecord {
   private @Nullable Executed earlier;
   private @Nullable MembershipChange membershipChange;
 
-  RequestRecord(Exchange exchange, ServerContext parts) {
+  /** {@code batch} is the record of the batch that carries the request; null if there is none. */
+  RequestRecord(Exchange exchange, ServerContext parts, @Nullable RequestRecord batch) {
     this.exchange = exchange;
     this.node = parts.nodeInfo();
-    this.startedNanos = node.nanoTime();
-    this.arrivedNanos = startedNanos;
+    this.startedNanos = batch == null ? node.nanoTime() : batch.startedNanos;
+    this.arrivedNanos = batch == null ? startedNanos : batch.arrivedNanos;
     this.traceId =
         exchange.header(HeaderNames.TRACE_PARENT) == null
             ? null

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the response of an exchange. When the exchange is over, the methods have no effect. */
 public final class Response {
+  private static final int OK = 200;
+
   private final Exchange exchange;
   private final RequestChannel channel;
   private final NodeInfo node;
@@ -75,13 +77,10 @@ public final class Response {
       return;
     }
     exchange.access().requireChecked(status);
-    boolean large = body != null && body.length() > UnsentLimit.SMALL_BODY_BYTES;
-    if (large && exchange.isRead() && !channel.hasRoom(Integer.MAX_VALUE)) {
-      exchange.problem(
-          Problem.of(
-                  ProblemCode.OVERLOADED,
-                  "too many responses of this node are unread: retry later, or use another node")
-              .retryAfter(Problems.jittered()));
+    Problem noRoom =
+        body != null && exchange.isRead() ? refusalOfRead(status, body.length()) : null;
+    if (noRoom != null) {
+      exchange.problem(noRoom);
       return;
     }
     closeIfCutOff(status);
@@ -91,8 +90,22 @@ public final class Response {
     exchange.complete(status);
   }
 
+  /** The error if there is no room for the response to a read; null if there is. */
+  private @Nullable Problem refusalOfRead(int status, int bytes) {
+    BatchCalls carrier = exchange.carrier();
+    if (carrier != null) {
+      return status == OK ? carrier.reserveResult(bytes) : null;
+    }
+    return bytes <= UnsentLimit.SMALL_BODY_BYTES || channel.hasRoom(Integer.MAX_VALUE)
+        ? null
+        : Problem.of(
+                ProblemCode.OVERLOADED,
+                "too many responses of this node are unread: retry later, or use another node")
+            .retryAfter(Problems.jittered());
+  }
+
   /** Begins a streamed response, which {@link #end} or {@link #endWithTrailers} ends. */
-  void begin(int status, long revision, CharSequence contentType) {
+  public void begin(int status, long revision, CharSequence contentType) {
     exchange.access().requireChecked(status);
     setHeaders(revision, contentType);
     if (problemDelegate == null) {
@@ -102,7 +115,7 @@ public final class Response {
     channel.begin(status);
   }
 
-  void end(int status) {
+  public void end(int status) {
     if (!exchange.isOver()) {
       channel.end();
       exchange.complete(status);
@@ -195,7 +208,11 @@ public final class Response {
     if (contentType != null) {
       channel.putHeader(HttpHeaders.CONTENT_TYPE, contentType);
     }
-    if (problemDelegate == null) {
+    if (exchange.isInBatch()) {
+      // The other headers are the same for all calls, so the response of the batch has them.
+      channel.putHeader(HeaderNames.REVISION, Long.toString(revision));
+      channel.putHeader(HeaderNames.REQUEST_ID, exchange.record().id());
+    } else if (problemDelegate == null) {
       channel.putHeader(HttpHeaders.CACHE_CONTROL, HeaderNames.NO_STORE);
       channel.putHeader(HttpHeaders.DATE, exchange.loop().date().at(node.wallMillis()));
       channel.putHeader(HeaderNames.REVISION, Long.toString(revision));

@@ -42,7 +42,7 @@ public final class CountersResource {
     KeyCondition condition =
         Conditions.of(
             exchange.list(HttpHeaders.IF_MATCH), exchange.list(HttpHeaders.IF_NONE_MATCH), query);
-    boolean returnCurrent = KvPut.returnCurrent(query);
+    boolean returnCurrent = KvPut.returnCurrent(exchange);
     query.finish();
     List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
     exchange.body(body -> {

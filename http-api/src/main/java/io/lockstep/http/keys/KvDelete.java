@@ -35,6 +35,7 @@ public final class KvDelete {
     boolean prefix = query.flag("prefix");
     if (prefix) {
       exchange.record().variant("prefix");
+      exchange.refuseInBatch("a delete of several keys");
     }
     AcceptHeader.json(exchange);
     List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
@@ -49,7 +50,7 @@ public final class KvDelete {
     KeyCondition condition =
         Conditions.of(
             exchange.list(HttpHeaders.IF_MATCH), exchange.list(HttpHeaders.IF_NONE_MATCH), query);
-    boolean returnCurrent = KvPut.returnCurrent(query);
+    boolean returnCurrent = KvPut.returnCurrent(exchange);
     query.finish();
     return new Command.Delete(key, condition, guards, returnCurrent);
   }

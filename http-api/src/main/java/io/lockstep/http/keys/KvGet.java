@@ -11,6 +11,7 @@ import io.lockstep.frontend.request.Query;
 import io.lockstep.frontend.resource.AcceptHeader;
 import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.server.BatchCalls;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.watch.PollQuery;
 import io.lockstep.frontend.watch.WatchHub;
@@ -44,6 +45,7 @@ public final class KvGet {
     exchange.refuseBody();
     Query query = exchange.query();
     if (KvRange.isRequested(query)) {
+      exchange.refuseInBatch("a read of several keys");
       range.serve(exchange, key);
       return;
     }
@@ -53,6 +55,7 @@ public final class KvGet {
       AcceptHeader.json(exchange);
     }
     if (PollQuery.isRequested(query)) {
+      exchange.refuseInBatch("a poll");
       poll.serve(exchange, key, raw);
       return;
     }
@@ -109,6 +112,9 @@ public final class KvGet {
 
   /** Responds with a key. The caller has set its entity tag. */
   static void show(Exchange exchange, KvView view, KeyRecord record, boolean raw) {
+    if (record.value().length() > BatchCalls.RESULT_BYTES_MAX) {
+      exchange.refuseInBatch("a large value"); // Saves the work of writing it.
+    }
     if (raw) {
       sendRaw(exchange, view, record);
     } else {

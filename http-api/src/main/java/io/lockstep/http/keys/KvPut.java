@@ -56,7 +56,7 @@ public final class KvPut {
     KeyCondition condition =
         Conditions.of(
             exchange.list(HttpHeaders.IF_MATCH), exchange.list(HttpHeaders.IF_NONE_MATCH), query);
-    boolean returnCurrent = returnCurrent(query);
+    boolean returnCurrent = returnCurrent(exchange);
     query.finish();
     AcceptHeader.json(exchange);
     List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
@@ -83,14 +83,15 @@ public final class KvPut {
    * Whether the client wants the current key in the response if its condition fails: {@code
    * return=current}.
    */
-  static boolean returnCurrent(Query query) {
-    String content = query.text("return");
+  static boolean returnCurrent(Exchange exchange) {
+    String content = exchange.query().text("return");
     if (content == null) {
       return false;
     }
     if (!content.equals("current")) {
       throw Query.bad("return", "must be current");
     }
+    exchange.refuseInBatch("return=current, because the value may be large");
     return true;
   }
 

@@ -101,6 +101,9 @@ final class LockAcquisition {
 
   private void acquire(
       Exchange exchange, List<LockName> names, String path, AcquireBody options, JsonBody json) {
+    if (options.request().waitMillis() > 0) {
+      exchange.refuseInBatch("a wait");
+    }
     if (options.signed()) {
       grants.requireKey();
     }

@@ -1,6 +1,7 @@
 package io.lockstep.http.fuzz;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -159,6 +160,9 @@ public final class FuzzedNode {
     if (isJson && response.body().length > 0) {
       assertTrue(Utf8.valid(Bytes.wrap(response.body())), response::text);
       assertTrue(response.json().isObject(), response::text);
+      for (JsonNode resultOfCall : response.json().path("results")) {
+        assertNotEquals(500, resultOfCall.path("status").asInt(), response::text);
+      }
     }
   }
 

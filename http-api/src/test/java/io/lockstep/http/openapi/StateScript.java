@@ -36,6 +36,7 @@ final class StateScript {
     byBase64();
     transactions();
     counters();
+    batches();
     new RevertScript(contract, node).run();
     locks();
     multiLocks();
@@ -381,6 +382,14 @@ final class StateScript {
     request(200, "POST", target + ":" + release, token + "}");
     String unrelatedLease = "{\"lease\":\"" + grant("15s") + "\",";
     request(409, "POST", target + ":renew", unrelatedLease + signed + "}");
+  }
+
+  private void batches() throws IOException {
+    String call = "{\"method\":\"GET\",\"path\":\"/v1/kv/app/config?raw\"}";
+    String one = "{\"calls\":[" + call + "]}";
+    request(200, "POST", "/v1/batch", one);
+    request(200, "POST", "/v1/batch", one, "Accept: application/x-ndjson");
+    request(422, "POST", "/v1/batch", "{\"calls\":[" + (call + ",").repeat(128) + call + "]}");
   }
 
   private void fencesAndLatches() throws IOException {

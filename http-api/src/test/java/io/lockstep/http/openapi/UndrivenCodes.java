@@ -82,6 +82,8 @@ final class UndrivenCodes {
               "node-not-empty",
               (document, operation) -> operation.id().equals("deleteSubtree"),
               "a new child between the plan of a step and its entry"),
+          new Exemption(
+              "not-batchable", (document, operation) -> true, "no memory: BatchLifetimeTest"),
           new Exemption("too-many-members", (document, operation) -> true, "23 members"),
           new Exemption(
               "outcome-unknown",
