@@ -44,6 +44,9 @@ type call struct {
 	metPlainPort bool
 	lastRefusal  *Error
 	endTurn      func() // lets the next call connect; or is nil
+
+	hasQueued        bool
+	hasQueuedForLoad bool // A node has served other calls meanwhile.
 }
 
 func (k *call) isWrite() bool { return k.Method != "GET" && k.Method != "HEAD" }
@@ -56,8 +59,9 @@ func (k *call) outcome() Outcome {
 }
 
 // hasMissedDeadline reports whether the caller's deadline has ended a request that should be short.
+// If the call has spent its time behind calls that a node has served, that node is not at fault.
 func (k *call) hasMissedDeadline(ctx context.Context) bool {
-	return ctx.Err() == context.DeadlineExceeded && k.Wait == 0
+	return ctx.Err() == context.DeadlineExceeded && k.Wait == 0 && !k.hasQueuedForLoad
 }
 
 func (k *call) attemptLimit(timeout, now time.Duration) time.Duration {
@@ -81,13 +85,8 @@ func (c *Client) send(ctx context.Context, k *call) (response *Response, err err
 	timeout := cmp.Or(k.limit, c.config.Timeout)
 	end := c.now() + timeout + k.Wait
 	if k.Wait == 0 {
-		lane := c.calls
-		if k.isUpkeep {
-			lane = c.upkeep
-		}
-		queued, cancel := context.WithTimeout(ctx, timeout)
-		defer cancel()
-		if !lane.take(queued) {
+		lane := c.laneOf(k)
+		if !lane.tryTake() && !c.queue(ctx, k, lane, timeout) {
 			return nil, k.giveUp(ctx)
 		}
 		defer lane.give()
@@ -103,6 +102,26 @@ func (c *Client) send(ctx context.Context, k *call) (response *Response, err err
 		}()
 	}
 	return c.retry(ctx, k, timeout, end)
+}
+
+func (c *Client) laneOf(k *call) slots {
+	switch {
+	case k.isRenewal:
+		return c.renewals
+	case k.isUpkeep:
+		return c.upkeep
+	}
+	return c.calls
+}
+
+// queue reports whether the call has got a slot in time.
+func (c *Client) queue(ctx context.Context, k *call, lane slots, timeout time.Duration) bool {
+	served := c.servedCalls.Load()
+	queued, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	hasSlot := lane.take(queued)
+	k.hasQueued, k.hasQueuedForLoad = true, c.servedCalls.Load() != served
+	return hasSlot
 }
 
 func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Duration) (*Response, error) {
@@ -183,6 +202,7 @@ func (c *Client) retry(ctx context.Context, k *call, timeout, timeoutEnd time.Du
 func (c *Client) served(k *call) {
 	c.logChangeOfNode(k.route)
 	if !k.isUpkeep {
+		c.servedCalls.Add(1)
 		c.outage.end()
 	}
 }
@@ -240,6 +260,11 @@ func (k *call) giveUp(ctx context.Context) error {
 		return stopped(ctx, k.outcome())
 	}
 	e := &Error{Code: "unreachable", Outcome: k.outcome(), cause: ErrUnavailable}
+	if k.hasQueued && len(k.failures) == 0 {
+		e.Message = fmt.Sprintf("the call timed out in the client's queue, behind %d calls in progress: "+
+			"make fewer calls at once, raise the timeout, or check that the nodes respond", callsMax)
+		return e
+	}
 	remedy := "check the endpoints, and that the nodes run"
 	if k.metPlainPort {
 		remedy = "if the port has no TLS, write the endpoint with http://, which encrypts nothing"

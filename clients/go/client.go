@@ -33,11 +33,12 @@ type Client struct {
 	mover       mover
 
 	// Each kind of request has its own slots, so a renewal never queues behind a call.
-	calls, upkeep, polls, newPolls slots
-	reconnect                      slots // has the one call that connects in a long outage
+	calls, renewals, upkeep, polls, newPolls slots
+	reconnect                                slots // has the one call that connects in a long outage
 
 	holding      atomic.Int32             // the calls that wait for, hold or release a grant
 	shortCalls   atomic.Int32             // those in progress that neither wait nor stream
+	servedCalls  atomic.Int64             // counts all but renewals and releases
 	abandoned    atomic.Int32             // the grants and leases whose end is still to be sent
 	watchesFrom  atomic.Int64             // the earliest time at which a watch connects
 	lastEndpoint atomic.Pointer[endpoint] // has served the last call
@@ -107,6 +108,7 @@ func New(options ...Option) (*Client, error) {
 		credentials: credentials,
 		routes:      newRoutes(urls, settings),
 		calls:       make(slots, callsMax),
+		renewals:    make(slots, callsMax),
 		upkeep:      make(slots, callsMax),
 		polls:       make(slots, pollsMax),
 		reconnect:   make(slots, 1),

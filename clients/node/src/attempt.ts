@@ -30,6 +30,16 @@ export interface Message extends Waiting {
   isUpkeep: boolean;
   /** Its success moves no other call to its route. */
   isProbe?: boolean;
+  /** It has queued in the client while a node served other calls. */
+  hasQueuedForLoad?: boolean;
+}
+
+/**
+ * Whether the caller's deadline has ended a request that should be short. If the call has spent its
+ * time behind calls that a node has served, that node is not at fault.
+ */
+export function hasMissedDeadline({ waitMs, signal, hasQueuedForLoad }: Message): boolean {
+  return !waitMs && !hasQueuedForLoad && hasTimedOut(signal);
 }
 
 export interface Answer extends ApiResponse {
@@ -89,7 +99,7 @@ export class Attempt {
   }
 
   async #exchange(): Promise<[http.IncomingMessage, Buffer]> {
-    const { signal, stream, waitMs } = this.message;
+    const { signal, stream } = this.message;
     const { pool } = this.transport;
     const began = performance.now();
     const connection = pool.take(this.route, this.#mustLeaveReserved);
@@ -109,7 +119,7 @@ export class Attempt {
       pool.giveBack(connection);
       return [raw, body];
     } catch (error) {
-      if (this.sentAt !== undefined && (!signal?.aborted || (!waitMs && hasTimedOut(signal))))
+      if (this.sentAt !== undefined && (!signal?.aborted || hasMissedDeadline(this.message)))
         pool.closeStale(this.route, performance.now() - began, this.#mustLeaveReserved);
       throw (request.socket as TLSSocket | null)?.authorizationError
         ? new Untrusted(messageOf(error))

@@ -1,12 +1,20 @@
 import { randomUUID } from "node:crypto";
 import { validateHeaderName, validateHeaderValue } from "node:http";
-import { Attempt, ForeignResponse, Untrusted, type Answer, type Message } from "./attempt.js";
+import {
+  Attempt,
+  ForeignResponse,
+  hasMissedDeadline,
+  Untrusted,
+  type Answer,
+  type Message,
+} from "./attempt.js";
 import { isData, toBytes } from "./encoding.js";
 import { amend, LockstepError, messageOf, throwIfStopped, type Outcome } from "./errors.js";
 import { toJson } from "./json.js";
 import { describeRoute, type Route } from "./routes.js";
-import { hasTimedOut, jitter, Scope, sleep, type Waiting } from "./signals.js";
-import type { Transport } from "./transport.js";
+import { jitter, Scope, sleep, type Waiting } from "./signals.js";
+import type { Slots } from "./slots.js";
+import { CALLS_MAX, type Transport } from "./transport.js";
 import type { RequestOptions } from "./types.js";
 
 export const ATTEMPT_MIN_MS = 100;
@@ -48,6 +56,7 @@ export class Call {
   #route: Route;
   #maybeApplied = false;
   #metPlainPort = false;
+  #hasQueued = false;
   #moves = 0;
   #logins = 0;
 
@@ -83,8 +92,8 @@ export class Call {
     this.#message.signal = scope?.signal ?? closed;
     try {
       if (request.waitMs) return await this.#runWithKey();
-      const slots = request.purpose === "upkeep" ? transport.upkeep : transport.calls;
-      if (!(await slots.take(this.#timeoutMs, this.#message))) this.#giveUp();
+      const slots = this.#slots;
+      if (!slots.tryTake()) await this.#queue(slots);
       this.#route = (request.renewal && transport.routes.renewalRoute) ?? transport.routes.current;
       // A hedge needs a connection that has just worked, or a new one.
       if (request.renewal === "hedge")
@@ -93,6 +102,19 @@ export class Call {
     } finally {
       scope?.end();
     }
+  }
+
+  get #slots(): Slots {
+    const { transport, request } = this;
+    if (request.renewal) return transport.renewals;
+    return request.purpose === "upkeep" ? transport.upkeep : transport.calls;
+  }
+
+  async #queue(slots: Slots): Promise<void> {
+    const served = this.transport.servedCalls;
+    this.#hasQueued = true;
+    if (!(await slots.take(this.#timeoutMs, this.#message))) this.#giveUp();
+    this.#message.hasQueuedForLoad = this.transport.servedCalls !== served;
   }
 
   async #runWithKey(): Promise<Answer> {
@@ -152,9 +174,7 @@ export class Call {
     const refusal = error instanceof LockstepError ? error : undefined;
     this.#maybeApplied ||= sentAt !== undefined && refusal?.outcome !== "not_applied";
     // Otherwise callers with short deadlines would never leave a silent node.
-    if (!refusal && !this.#message.waitMs && hasTimedOut(this.#message.signal)) {
-      routes.failOver(route);
-    }
+    if (!refusal && hasMissedDeadline(this.#message)) routes.failOver(route);
     throwIfStopped(this.#message.signal, this.outcome);
     this.#failures.set(describeRoute(route), error);
     this.#metPlainPort ||= isOfPlainPort(error);
@@ -184,7 +204,9 @@ export class Call {
   /** Ignores renewals and releases, because an overloaded node may serve nothing else. */
   #served(): void {
     this.transport.logChangeOfNode(this.#route);
-    if (!this.#message.isUpkeep) this.transport.outage.end();
+    if (this.#message.isUpkeep) return;
+    this.transport.servedCalls++;
+    this.transport.outage.end();
   }
 
   /** Returns the pause after a round. A long one leaves time for a last round. */
@@ -204,6 +226,7 @@ export class Call {
   #giveUp(): never {
     throwIfStopped(this.#message.signal, this.outcome);
     const failures = [...this.#failures];
+    if (this.#hasQueued && failures.length === 0) throw queueTimeout();
     const tried = failures.map(([route, error]) => `${route} (${messageOf(error)})`).join(", ");
     const message = `No node could serve the call: ${tried || "it timed out before a request"}.`;
     const details = { outcome: this.outcome, temporary: !this.#trustsNoNode };
@@ -225,6 +248,13 @@ export class Call {
       details,
     );
   }
+}
+
+function queueTimeout(): LockstepError {
+  const message =
+    `The call timed out in the client's queue, behind ${CALLS_MAX} calls in progress. ` +
+    "Make fewer calls at once, raise the timeout, or check that the nodes respond.";
+  return new LockstepError("unreachable", message, { temporary: true });
 }
 
 function isOfOneNode({ status, code }: LockstepError): boolean {

@@ -9,7 +9,7 @@ import { readSettings, type Settings } from "./settings.js";
 import { Slots } from "./slots.js";
 import { testNodes } from "./test-nodes.js";
 
-const CALLS_MAX = 64;
+export const CALLS_MAX = 64;
 const POLLS_MAX = 128;
 const NEW_POLLS_MAX = 64;
 
@@ -23,6 +23,7 @@ export class Transport {
   readonly renewer: Renewer = new Renewer(this);
   // Each kind of request has its own slots, so a renewal never queues behind a call.
   readonly calls = new Slots(CALLS_MAX);
+  readonly renewals = new Slots(CALLS_MAX);
   readonly upkeep = new Slots(CALLS_MAX);
   readonly polls = new Slots(POLLS_MAX);
   /** New waits have further slots, so that standbys do not slow a lock that changes hands often. */
@@ -35,6 +36,8 @@ export class Transport {
   readonly sessions: { id: string; number: number }[] = [];
   readonly #open = new AbortController();
   readonly closed: AbortSignal = this.#open.signal;
+  /** Counts all but renewals and releases. */
+  servedCalls = 0;
   #credentialsReadAt: number;
   #lastRoute: Route | undefined;
 
