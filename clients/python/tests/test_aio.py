@@ -44,7 +44,7 @@ class AioTestCase(LeasesTestCase, unittest.IsolatedAsyncioTestCase):
 
     def connect_aio(self, url: str) -> lockstep.aio.Client:
         settings = read_settings({}, url, timeout=3 * BOUND)
-        with mock.patch("lockstep.aio._threads._SHORT_CALLS_MAX", 2):
+        with mock.patch("lockstep.aio._threads.CALLS_MAX", 2):
             client = lockstep.aio.Client(
                 dataclasses.replace(settings, clock=lambda: settings.clock() + self.jumped)
             )

@@ -25,7 +25,8 @@ from ._process import check_process
 from ._request import Receipt, Request
 from ._routes import Route
 from ._scope import current_scope
-from ._transport import Transport
+from ._slots import Slots
+from ._transport import CALLS_MAX, Transport
 
 T = TypeVar("T")
 
@@ -36,6 +37,8 @@ _STORED_REFUSALS = (404, 409, 410, 412, 423)
 # After a 401, a file may be only half written.
 _CREDENTIALS_WAIT = 1.0
 _CREDENTIALS_PAUSE = 0.25
+# Thousands of queued threads that wake often would keep the calls in progress from running.
+_QUEUE_CHECK_INTERVAL = 5.0
 _PROBE = Request("GET", "/livez", attempt_timeout=1.0)
 
 
@@ -51,13 +54,13 @@ class Call:
         self._scope = current_scope()
         now = self._scope.start_of_call(self._clock())
         total = (request.timeout or transport.settings.timeout) + request.wait
+        # An attempt without time for its response would blame a healthy node.
+        self._last_turn = now + total - min(total / 10, 1.0)
         self._wait_end = now + request.wait
         self._timeout_end = self._end = min(now + total, request.deadline)
         if request.needs_key:
             self._end = min(self._end, now + _KEYED_CALL_MAX)
-        leader = transport.leader.get() if request.needs_leader else None
-        renewal_route = transport.routes.renewal_route if request.purpose == "renewal" else None
-        self._route = leader or renewal_route or transport.routes.current
+        self._route = transport.routes.current
         self._moves = transport.mover.moves
         self._round: set[Route] = set()
         self._rounds = self._rate_refusals = 0
@@ -69,6 +72,42 @@ class Call:
         self._first_cluster = transport.cluster.id
 
     def run(self, read: Reader[T]) -> T:
+        slots = self._transport.slots_for(self._request)
+        if slots is None:
+            return self._retry(read)
+        try:
+            try:
+                self._await_turn(slots)
+                return self._retry(read)
+            finally:
+                slots.give_back(self)
+        finally:
+            slots.give_back(self)  # A signal handler may have interrupted the first one.
+
+    def _await_turn(self, slots: Slots) -> None:
+        """At a close, each call fails and passes its slot on, so the queue ends without checks."""
+        left = min(self._last_turn, self._request.deadline) - self._clock()
+        deadline = Deadline(time.monotonic() + left, self._check)
+        if not (self._request.cancelled or self._scope.can_cancel()):
+            deadline = replace(deadline, check_interval=_QUEUE_CHECK_INTERVAL)
+        # A call of asyncio may have spent its time in the queue for a thread.
+        if not slots.take(self, deadline) or self._clock() >= self._last_turn:
+            self._check()
+            message = (
+                f"The call timed out in the client's queue, behind {CALLS_MAX} calls in progress."
+                " Make fewer calls at once, raise the timeout, or check that the nodes respond."
+            )
+            raise UnavailableError("unreachable", message)
+
+    def _first_route(self) -> Route:
+        routes, request = self._transport.routes, self._request
+        leader = self._transport.leader.get() if request.needs_leader else None
+        renewal_route = routes.renewal_route if request.purpose == "renewal" else None
+        return leader or renewal_route or routes.current
+
+    def _retry(self, read: Reader[T]) -> T:
+        # The calls before it in the queue may have left a node.
+        self._route, self._moves = self._first_route(), self._transport.mover.moves
         while True:
             self._check()
             if self._request.needs_key and not self._receipt.maybe_applied:

@@ -118,7 +118,7 @@ def _close_if_idle(connection: Connection, idle: deque[Connection]) -> None:
 
 
 class ConnectionPool:
-    """Keeps idle connections. It opens a new one if all are in use, so no call ever queues.
+    """Keeps idle connections. It opens a new one if all are in use.
 
     Attributes:
         open_socket: creates every socket, for an address family.

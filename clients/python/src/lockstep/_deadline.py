@@ -13,17 +13,18 @@ class Deadline:
 
     at: float
     check: Callable[[], None]
+    check_interval: float = _CHECK_INTERVAL
 
     def has_passed(self) -> bool:
         return time.monotonic() >= self.at
 
     def at_most(self, moment: float) -> "Deadline":
-        return Deadline(min(self.at, moment), self.check)
+        return Deadline(min(self.at, moment), self.check, self.check_interval)
 
     def wait(self, wait_once: Callable[[float], object]) -> bool:
         """Calls `wait_once` with short timeouts. Returns whether it had a true result in time."""
         while (left := self.at - time.monotonic()) > 0:
             self.check()
-            if wait_once(min(left, _CHECK_INTERVAL)):
+            if wait_once(min(left, self.check_interval)):
                 return True
         return False

@@ -4,6 +4,7 @@ import contextlib
 import threading
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from typing import TypeVar
 
 from ._api import Api
@@ -133,7 +134,7 @@ class Leases:
                 if renewals == _RENEWALS_BEFORE_USE_MAX:
                     message = f"{subject} expires before the responses arrive. Use a longer ttl."
                     raise GrantLostError("grant-lost", message)
-                expiry = Expiry.of(self.api.call(renewal.request))
+                expiry = Expiry.of(self.api.call(replace(renewal.request, skips_queue=True)))
                 renewals += 1
         except LockstepError as error:
             error.outcome = "applied"

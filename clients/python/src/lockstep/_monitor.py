@@ -59,7 +59,12 @@ class Subscription:
         recently = self._api.clock() - _INTERVAL
         if self._api.written_at < recently:
             request = Request(
-                "GET", "/readyz", self._query, timeout=_CHECK_TIMEOUT, cancelled=self._has_ended
+                "GET",
+                "/readyz",
+                self._query,
+                timeout=_CHECK_TIMEOUT,
+                cancelled=self._has_ended,
+                skips_queue=True,
             )
             try:
                 self._api.call(request)

@@ -29,6 +29,7 @@ class Request:
         after_close: the call also runs on a closed client.
         purpose: renewals and releases may use the reserved connections, and a clean-up only
             if it gets no socket.
+        skips_queue: the call is urgent and rare, so it waits for no other call.
         is_stream: the caller reads the body of a successful response.
     """
 
@@ -47,6 +48,7 @@ class Request:
     cancelled: Callable[[], bool] | None = None
     after_close: bool = False
     purpose: Purpose = "call"
+    skips_queue: bool = False
     is_stream: bool = False
 
     @property

@@ -35,6 +35,9 @@ class Scope:
         finally:
             _current.get().scope = _NONE
 
+    def can_cancel(self) -> bool:
+        return self is not _NONE
+
     def start_of_call(self, now: float) -> float:
         start, self.queued_at = self.queued_at, None
         return now if start is None else start

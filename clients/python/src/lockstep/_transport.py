@@ -16,9 +16,13 @@ from ._log import Log
 from ._mover import Mover
 from ._outage import Outage
 from ._process import PerProcess
+from ._request import Request
 from ._routes import Route, Routes
 from ._scope import current_scope
 from ._settings import Settings
+from ._slots import Slots
+
+CALLS_MAX = 64
 
 
 class Transport(ABC):
@@ -34,6 +38,7 @@ class Transport(ABC):
         self.closed = False
         self.written_at = -math.inf
         self.connections = PerProcess(ConnectionPool)
+        self._slots = PerProcess(lambda: {"call": Slots(CALLS_MAX), "release": Slots(CALLS_MAX)})
         self.use(settings)
         if settings.is_ambient:
             ambient_clients.add(self)
@@ -55,6 +60,12 @@ class Transport(ABC):
     @abstractmethod
     def try_move(self, route: Route, nodes: list[str]) -> bool:
         """Moves the client to the route if one of these nodes responds there."""
+
+    def slots_for(self, request: Request) -> Slots | None:
+        """Waits and streams need no slot. The threads of renewals and clean-ups limit those."""
+        if request.wait or request.is_stream or request.skips_queue:
+            return None
+        return self._slots.get().get(request.purpose)
 
     def fail_over(self, failed: Route, reason: str) -> Route:
         """Returns the route for the next attempt."""

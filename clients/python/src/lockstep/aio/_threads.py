@@ -14,13 +14,13 @@ from .._errors import NoResourcesError
 from .._leases import Leases
 from .._process import PerProcess
 from .._scope import Scope
+from .._transport import CALLS_MAX
 from .._waiting_room import Waiter
 from .._workers import Workers
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
-_SHORT_CALLS_MAX = 64
 _FINISH_MAX = 2.0
 _TICK = 0.01
 
@@ -75,7 +75,7 @@ class Threads:
     def __init__(self, leases: Leases) -> None:
         self.leases = leases
         self._clock = leases.api.clock
-        self._short = PerProcess(lambda: Workers("call", _SHORT_CALLS_MAX))
+        self._short = PerProcess(lambda: Workers("call", CALLS_MAX))
         self._long = PerProcess(lambda: Workers("wait"))
         self._releases = PerProcess(lambda: leases.reserve.new_pool("release"))
         self._abandoned = PerProcess(weakref.WeakSet[Job[Any]])
