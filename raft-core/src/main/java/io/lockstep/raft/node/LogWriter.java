@@ -46,6 +46,9 @@ final class LogWriter {
   /** The log counts as idle after this long without a force. */
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** The log counts as busy after this many forces within {@link #IDLE_NANOS}. */
+  static final int BUSY_FORCES = 4;
+
   private final LogStore log;
   private final HardStateStore hardStateStore;
   private final SnapshotStore snapshots;
@@ -73,6 +76,12 @@ final class LogWriter {
   private final ForceTime forceTime = new ForceTime();
   private volatile Room room = Room.AMPLE;
   private volatile int segments;
+
+  /** While this is true, a check for idleness is scheduled, which takes all arrivals. */
+  private volatile boolean isBusy;
+
+  /** Whether the arrivals may have another operation than {@link LogOperation.Commit}. */
+  private volatile boolean hasUrgentArrival;
 
   /** The number of segments when the last snapshot began or the log was last compacted. */
   private volatile int segmentsKept;
@@ -130,10 +139,17 @@ final class LogWriter {
     }
     queued.incrementAndGet();
     arrivals.add(operation);
+    if (!(operation instanceof LogOperation.Commit)) {
+      hasUrgentArrival = true;
+    }
   }
 
+  /**
+   * Starts a turn of the log loop. Nothing waits for the record of a commit index, so a busy log
+   * writes it with the next append, or at its next check for idleness.
+   */
   void wakeUp() {
-    if (!arrivals.isEmpty()) {
+    if (!arrivals.isEmpty() && (hasUrgentArrival || !isBusy)) {
       nextTurn.schedule();
     }
   }
@@ -142,6 +158,9 @@ final class LogWriter {
   void close(Runnable whenClosed) {
     loop.execute(() ->
         guard(() -> {
+          if (isBusy) {
+            turn();
+          }
           closed = true;
           log.close();
           whenClosed.run();
@@ -226,6 +245,7 @@ final class LogWriter {
   }
 
   private void takeArrivals() {
+    hasUrgentArrival = false;
     LogOperation operation;
     while ((operation = arrivals.poll()) != null) {
       switch (operation) {
@@ -442,6 +462,11 @@ final class LogWriter {
 
   private void checkIdle(long forcesBefore) throws IOException {
     idleCheckDue = false;
+    boolean wasBusy = isBusy;
+    isBusy = forces.get() - forcesBefore >= BUSY_FORCES;
+    if (wasBusy && !arrivals.isEmpty()) {
+      nextTurn.schedule();
+    }
     if (forces.get() != forcesBefore) {
       scheduleIdleCheck();
     } else if (!isBlocked() && entries.isEmpty()) {
