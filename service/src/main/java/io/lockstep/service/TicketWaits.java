@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * finds the grant in the published state. After a timeout it begins a linearizable read, and
  * answers that the ticket is still queued only if the read confirms this.
  *
+ * <p>A wait that follows an acquire begins in {@link NewTicketWaits}.
+ *
  * <p>Owned by the service loop; {@link #poll} and {@link #published} are callable from any thread.
  */
 final class TicketWaits implements Sweeper.Task {
@@ -46,12 +48,13 @@ final class TicketWaits implements Sweeper.Task {
   private final AtomicBoolean swept = new AtomicBoolean();
 
   private final GrantWaits<TicketWait> waiting;
+  private final NewTicketWaits newWaits;
   private final StepwiseWalk<TicketWait> walk;
 
   /** The timeouts since the last sweep began. */
   private int timeouts;
 
-  private boolean stopping;
+  private volatile boolean stopping;
   private long checkedAllNanos;
 
   TicketWaits(
@@ -67,6 +70,7 @@ final class TicketWaits implements Sweeper.Task {
     this.sweeper = sweeper;
     this.principal = principal;
     this.waiting = new GrantWaits<>(parts, options, this::check);
+    this.newWaits = new NewTicketWaits(parts, sweeper, waiting::dismiss, this::takeOver);
     this.walk = new StepwiseWalk<>(waiting::all, parts.service()::execute);
     this.checkedAllNanos = parts.clock().nanoTime();
   }
@@ -90,7 +94,7 @@ final class TicketWaits implements Sweeper.Task {
     if (refusal != null) {
       wait.answer(new SubmissionResult.NotApplied(refusal));
     } else if (known != null) {
-      parts.service().execute(() -> firstPollCompleted(wait, known));
+      begin(wait, known);
     } else {
       router.submit(
           pollRequest(wait),
@@ -100,6 +104,21 @@ final class TicketWaits implements Sweeper.Task {
     return wait;
   }
 
+  /** Runs on the caller's thread, which owns the wait until it has passed it on. */
+  private void begin(TicketWait wait, SubmissionResult.Done known) {
+    if (stopping || !storeIfQueued(wait, known) || !newWaits.offer(wait, known)) {
+      parts.service().execute(() -> firstPollCompleted(wait, known));
+    }
+  }
+
+  private void takeOver(TicketWait wait) {
+    if (wait.isAnswered()) {
+      waiting.dismiss();
+    } else {
+      startWaiting(wait);
+    }
+  }
+
   private Request pollRequest(TicketWait wait) {
     Renewal poll = new Renewal.OfTicket(wait.name, wait.ticket);
     return new Request(principal, null, new Renew(List.of(poll)));
@@ -107,6 +126,7 @@ final class TicketWaits implements Sweeper.Task {
 
   /** The state machine has published a new state. Callable from any thread. */
   void published() {
+    newWaits.published();
     waiting.published();
   }
 
@@ -120,6 +140,7 @@ final class TicketWaits implements Sweeper.Task {
         .service()
         .execute(() -> {
           stopping = true;
+          newWaits.moveAllOn();
           endAll(RequestRefusal.SHUTTING_DOWN);
         });
   }
