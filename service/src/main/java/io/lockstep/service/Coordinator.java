@@ -62,6 +62,7 @@ public final class Coordinator {
   private final MemberReports memberReports;
   private final MemoryPressure pressure;
   private final WallClock time;
+  private final QuietFollower quiet;
   private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   /** Whether the state has reached a level at which this node serves clients. */
@@ -74,6 +75,7 @@ public final class Coordinator {
     forwards = new PendingForwards(parts.transport(), parts.startNumber(), parts.clock()::nanoTime);
     memberReports = new MemberReports(parts);
     time = new WallClock(parts, memberReports);
+    quiet = new QuietFollower(parts, memberReports);
     LevelGate gate = new LevelGate(parts, time);
     RenewalBatcher renewals = new RenewalBatcher(parts, options, gate, SERVICE_PRINCIPAL);
     reads = new LinearizableReads(parts, sweeper, options);
@@ -104,6 +106,7 @@ public final class Coordinator {
             memberReports,
             pressure,
             time,
+            quiet,
             SERVICE_PRINCIPAL);
   }
 
@@ -124,6 +127,7 @@ public final class Coordinator {
   /** With {@code awaitsElection}, a renewal waits for the next leader, as other commands do. */
   public void submit(
       Request request, long deadlineNanos, boolean awaitsElection, SubmissionCallback callback) {
+    clientWaits();
     if (!mayServe()) {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.DIVERGED));
     } else if (!awaitsElection
@@ -156,6 +160,7 @@ public final class Coordinator {
    */
   public LockWait acquire(
       Request request, LockAcquire acquire, long deadlineNanos, SubmissionCallback callback) {
+    clientWaits();
     return lockWaits.acquire(request, acquire, deadlineNanos, callback);
   }
 
@@ -176,11 +181,13 @@ public final class Coordinator {
       long waitMillis,
       long deadlineNanos,
       SubmissionCallback callback) {
+    clientWaits();
     return ticketWaits.poll(name, ticket, known, waitMillis, deadlineNanos, callback);
   }
 
   /** Confirms by {@code deadlineNanos} that {@link #view} is current: a linearizable read. */
   public void read(long deadlineNanos, ReadCallback callback) {
+    clientWaits();
     if (admission.isShuttingDown()) {
       callback.refused(RequestRefusal.SHUTTING_DOWN);
     } else if (!mayServe()) {
@@ -192,6 +199,7 @@ public final class Coordinator {
 
   /** Waits until {@link #view} is at {@code revision} or later. */
   public void awaitRevision(long revision, long deadlineNanos, ReadCallback callback) {
+    clientWaits();
     if (admission.isShuttingDown()) {
       callback.refused(RequestRefusal.SHUTTING_DOWN);
     } else {
@@ -201,7 +209,17 @@ public final class Coordinator {
 
   /** Waits until a latch is open in {@link #view}. */
   public void awaitLatch(Bytes latch, long deadlineNanos, ReadCallback callback) {
+    clientWaits();
     latchWaits.await(latch, deadlineNanos, callback);
+  }
+
+  /**
+   * Reports that a client waits for new states, so that this node is no {@link QuietFollower}. The
+   * methods of this class that wait do this themselves. A listener of {@link #onPublish} calls it
+   * when it gets a client, and after each publish while it has one.
+   */
+  public void clientWaits() {
+    quiet.clientWaits();
   }
 
   /** Returns this node's own state and an upper bound on its age. Contacts no other node. */
@@ -386,6 +404,10 @@ public final class Coordinator {
 
   /** The state machine has published a new state. Called on the apply thread. */
   public void published() {
+    OpenRequests open = openRequests();
+    if (open.reads() > 0 || open.lockWaits() > 0) {
+      clientWaits();
+    }
     lockWaits.published();
     ticketWaits.published();
     deadlocks.published();
@@ -415,6 +437,7 @@ public final class Coordinator {
       case ServiceMessage.ChangeAnswered answered -> membership.changeAnswered(from, answered);
       case ServiceMessage.RequestTransfer request -> parts.raft().transferLeadership(request.to());
       case ServiceMessage.Report report -> memberReports.arrived(from, report.report());
+      case ServiceMessage.Quiet told -> parts.raft().setFollowerQuiet(from, told.isQuiet());
       case ServiceMessage.ClockQuery query -> time.queried(from, query);
       case ServiceMessage.ClockAnswer answer -> time.answered(from, answer);
     }

@@ -57,6 +57,7 @@ final class Housekeeping {
   private final CompactionSchedule compactions;
   private final LeaderPlacement placement;
   private boolean commandInFlight;
+  private final QuietFollower quiet;
   private final CommitProgress progress;
   private final LeaderContact leaderContact;
 
@@ -75,6 +76,7 @@ final class Housekeeping {
       MemberReports memberReports,
       MemoryPressure pressure,
       WallClock time,
+      QuietFollower quiet,
       String principal) {
     this.parts = parts;
     this.options = options;
@@ -87,6 +89,7 @@ final class Housekeeping {
     this.upgrade = new LevelUpgrade(levels);
     this.pressure = pressure;
     this.time = time;
+    this.quiet = quiet;
     this.wrongClocks = new WrongClocks(parts, time);
     this.health = new LeaderHealth(parts, memberReports);
     this.announcer = new MemberAnnouncer(parts, router, membership, principal);
@@ -154,6 +157,7 @@ final class Housekeeping {
     disconnectReports.submitDue(now);
     memberReports.sendDue(status, now);
     pressure.check(now);
+    quiet.check(status);
     wrongClocks.logChanges();
     health.check(status, now);
     limitWaitForSetup(status, now);

@@ -33,6 +33,7 @@ final class ServiceCodec {
   private static final int REPORT = 9;
   private static final int CLOCK_QUERY = 10;
   private static final int CLOCK_ANSWER = 11;
+  private static final int QUIET = 12;
   private static final int HEAD_BYTES = 40;
   private static final int TIMING_BYTES = 24;
   private static final int CHANGE_BYTES = 256;
@@ -79,6 +80,7 @@ final class ServiceCodec {
         Bytes encoded = report.report().encode();
         yield begin(REPORT, message, encoded.length()).bytes(encoded).toBytes();
       }
+      case ServiceMessage.Quiet quiet -> begin(QUIET, message, 0).bool(quiet.isQuiet()).toBytes();
       case ServiceMessage.ClockQuery query -> begin(CLOCK_QUERY, message, 0).toBytes();
       case ServiceMessage.ClockAnswer answer ->
           begin(CLOCK_ANSWER, message, 0)
@@ -121,6 +123,7 @@ final class ServiceCodec {
               new ServiceMessage.RequestTransfer(startNumber, id, ChangeCodec.optional(in));
           case REPORT ->
               new ServiceMessage.Report(startNumber, id, MemberReport.decode(in.bytes()));
+          case QUIET -> new ServiceMessage.Quiet(startNumber, id, in.bool());
           case CLOCK_QUERY -> new ServiceMessage.ClockQuery(startNumber, id);
           case CLOCK_ANSWER ->
               new ServiceMessage.ClockAnswer(startNumber, id, wallMillis(in), wallMillis(in));

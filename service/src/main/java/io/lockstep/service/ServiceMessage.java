@@ -75,6 +75,9 @@ sealed interface ServiceMessage {
   /** The sender's report about itself. Has no answer. */
   record Report(long startNumber, long id, MemberReport report) implements ServiceMessage {}
 
+  /** Tells the leader whether the sender is a {@link QuietFollower}. Has no answer. */
+  record Quiet(long startNumber, long id, boolean isQuiet) implements ServiceMessage {}
+
   /**
    * Asks a member for its wall clock.
    *

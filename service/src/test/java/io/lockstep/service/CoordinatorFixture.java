@@ -62,6 +62,7 @@ final class CoordinatorFixture {
   final List<ReadCompletion> reads = new ArrayList<>();
   final List<Sent> sent = new ArrayList<>();
   final List<String> transfers = new ArrayList<>();
+  final List<NodeId> quietFollowers = new ArrayList<>();
 
   /** The timing of all committed proposals. */
   Timing timing = new Timing(10, 20, 30, 40);
@@ -71,6 +72,7 @@ final class CoordinatorFixture {
   Room room = Room.AMPLE;
   boolean shortOfMemory;
   boolean behind;
+  boolean quiet;
   LevelSupport levelSupport = LevelSupport.FRESH;
   long forceNanos;
   long term = 1;
@@ -422,6 +424,19 @@ final class CoordinatorFixture {
           membership,
           false,
           StateAgreement.UNCOMPARED);
+    }
+
+    @Override
+    public void setQuiet(boolean isQuiet) {
+      quiet = isQuiet;
+    }
+
+    @Override
+    public void setFollowerQuiet(NodeId follower, boolean isQuiet) {
+      quietFollowers.remove(follower);
+      if (isQuiet) {
+        quietFollowers.add(follower);
+      }
     }
 
     @Override

@@ -46,7 +46,8 @@ class ReleasedMessagesTest {
     for (String line : lines()) {
       kinds.remove(line.substring(0, line.indexOf(' ')));
     }
-    assertEquals(Set.of("RequestChange.Move", "Report", "ClockQuery", "ClockAnswer"), kinds);
+    assertEquals(
+        Set.of("RequestChange.Move", "Report", "ClockQuery", "ClockAnswer", "Quiet"), kinds);
   }
 
   private static void add(Class<?> type, String prefix, Set<String> kinds) {

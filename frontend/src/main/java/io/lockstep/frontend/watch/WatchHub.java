@@ -203,6 +203,7 @@ public final class WatchHub {
     watchers.add(watcher);
     count.incrementAndGet();
     hasWatchers = true;
+    coordinator.clientWaits();
     return view;
   }
 
@@ -264,6 +265,7 @@ public final class WatchHub {
 
   private void published() {
     if (hasWatchers) {
+      coordinator.clientWaits();
       wake();
     }
   }

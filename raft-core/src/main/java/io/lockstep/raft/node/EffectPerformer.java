@@ -19,6 +19,7 @@ import java.util.List;
  */
 final class EffectPerformer<R> {
   private final NodeParts<R> parts;
+  private final MessageSender sender;
   private final LogWriter log;
   private final Applier<R> applier;
   private final SnapshotTransfers transfers;
@@ -30,6 +31,7 @@ final class EffectPerformer<R> {
 
   EffectPerformer(
       NodeParts<R> parts,
+      MessageSender sender,
       LogWriter log,
       Applier<R> applier,
       SnapshotTransfers transfers,
@@ -37,6 +39,7 @@ final class EffectPerformer<R> {
       ReadQueue reads,
       MembershipChangeQueue changes) {
     this.parts = parts;
+    this.sender = sender;
     this.log = log;
     this.applier = applier;
     this.transfers = transfers;
@@ -70,7 +73,7 @@ final class EffectPerformer<R> {
       case Effect.RestoreSnapshot restore -> restore(restore.meta(), restore.keepsLog());
       case Effect.SendSnapshot send ->
           parts.loops().snapshots().execute(() -> transfers.send(send.to(), send.term()));
-      case Effect.Send send -> parts.transport().send(send.to(), send.message());
+      case Effect.Send send -> sender.send(send.to(), send.message());
       case Effect.Apply apply -> apply(apply.entries());
       case Effect.MembershipChanged(EntryId since, Membership membership, List<NodeId> others) -> {
         parts.transport().members(since, membership, others);

@@ -61,6 +61,19 @@ public interface RaftHandle<R> {
   /** How long the log's disk takes for a force at present; 0 if the log is idle. */
   long forceNanos();
 
+  /**
+   * Sets whether no client of this follower waits for commits. If so, the node applies frequent
+   * commits in batches, some milliseconds late.
+   */
+  void setQuiet(boolean isQuiet);
+
+  /**
+   * Sets whether no client of {@code follower} waits for commits. If so, this leader sends it the
+   * index of a frequent commit with the next append, or after some milliseconds. That ends after a
+   * second, unless the call is repeated.
+   */
+  void setFollowerQuiet(NodeId follower, boolean isQuiet);
+
   /** Transfers leadership to {@code to}, or to the most up-to-date member if null. */
   void transferLeadership(@Nullable NodeId to, TransferCause cause);
 

@@ -73,6 +73,8 @@ public final class RaftNode<R> implements RaftHandle<R> {
 
   private final PendingCompletions<R> completions = new PendingCompletions<>();
   private final FollowerLag lag = new FollowerLag();
+  private final MessageSender sender;
+  private final ApplyPace pace;
   private final EffectPerformer<R> effects;
   private @Nullable RaftCore core;
   private Room room = Room.AMPLE;
@@ -97,8 +99,10 @@ public final class RaftNode<R> implements RaftHandle<R> {
     this.proposals = new ProposalQueue<>(parts.nodeOptions(), clock, nextTurn::scheduleAfter);
     this.reads = new ReadQueue(parts.nodeOptions());
     this.messages = new MessageQueue(parts.nodeOptions());
+    this.sender = new MessageSender(parts.transport()::send, clock, nextTurn::scheduleAfter);
+    this.pace = new ApplyPace(clock);
     this.effects =
-        new EffectPerformer<>(parts, log, applier, transfers, completions, reads, changes);
+        new EffectPerformer<>(parts, sender, log, applier, transfers, completions, reads, changes);
     this.status = RaftStatus.beforeStart(parts.self(), parts.founders());
   }
 
@@ -255,6 +259,24 @@ public final class RaftNode<R> implements RaftHandle<R> {
   }
 
   @Override
+  public void setQuiet(boolean isQuiet) {
+    pace.setQuiet(isQuiet);
+    nextTurn.schedule();
+  }
+
+  @Override
+  public void setFollowerQuiet(NodeId follower, boolean isQuiet) {
+    parts
+        .loops()
+        .raft()
+        .execute(() -> {
+          if (!closed) {
+            failure.guard("raft loop", () -> sender.setQuiet(follower, isQuiet));
+          }
+        });
+  }
+
+  @Override
   public RaftStatus status() {
     return status;
   }
@@ -352,8 +374,12 @@ public final class RaftNode<R> implements RaftHandle<R> {
     try {
       takeInputs(started);
       log.wakeUp();
-      applier.wakeUp();
-      publish(started.status());
+      RaftStatus now = started.status();
+      if (!pace.collects(now, applier.queued() > 0, reads.inflight() > 0)) {
+        applier.wakeUp();
+      }
+      sender.sendDue();
+      publish(now);
       effects.completeReads();
     } catch (Throwable cause) {
       failure.fail("raft loop", cause);

@@ -54,6 +54,7 @@ public final class LoopSessions {
     ClientConnection connection = new ClientConnection(this, wire, peer);
     connections.add(connection);
     hasConnections = true;
+    coordinator.clientWaits();
     parts.stats().connections.increment();
     connection.wake();
     return connection;
@@ -96,7 +97,11 @@ public final class LoopSessions {
 
   /** Runs on the apply thread. */
   private void published() {
-    if (hasConnections && publishPosted.compareAndSet(false, true)) {
+    if (!hasConnections) {
+      return;
+    }
+    coordinator.clientWaits();
+    if (publishPosted.compareAndSet(false, true)) {
       loop.execute(() -> {
         publishPosted.set(false);
         if (hasConnections) {
