@@ -46,8 +46,10 @@ final class LogWriter {
   /** The log counts as idle after this long without a force. */
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The log counts as busy after this many forces within {@link #IDLE_NANOS}. */
-  static final int BUSY_FORCES = 4;
+  /** The log counts as busy if so many checks for idleness in a row find so many new forces. */
+  private static final int BUSY_CHECKS = 10;
+
+  private static final int BUSY_FORCES = 4;
 
   private final LogStore log;
   private final HardStateStore hardStateStore;
@@ -96,6 +98,7 @@ final class LogWriter {
   private @Nullable SnapshotMeta installed;
   private boolean retryDue;
   private boolean idleCheckDue;
+  private long busyChecks;
   private boolean closed;
 
   /**
@@ -463,7 +466,8 @@ final class LogWriter {
   private void checkIdle(long forcesBefore) throws IOException {
     idleCheckDue = false;
     boolean wasBusy = isBusy;
-    isBusy = forces.get() - forcesBefore >= BUSY_FORCES;
+    busyChecks = forces.get() - forcesBefore >= BUSY_FORCES ? busyChecks + 1 : 0;
+    isBusy = busyChecks >= BUSY_CHECKS;
     if (wasBusy && !arrivals.isEmpty()) {
       nextTurn.schedule();
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** When a log with frequent appends records the commit index. */
 class BusyLogTest {
   private static final long TERM = 1;
-  private static final int BURST_ENTRIES = 25;
+  private static final int BURST_ENTRIES = 150;
 
   /** The log loop of the fixture begins a task after one millisecond. */
   private static final long TURN_MILLIS = 1;
