@@ -21,6 +21,7 @@ final class ClusterBootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
 
   private final NodeConfig config;
+  private final boolean isForTestKit;
   private final @Nullable NodeCertificates certificates;
   private final StartupPriority priority;
   private final Vertx vertx;
@@ -30,12 +31,14 @@ final class ClusterBootstrap {
 
   ClusterBootstrap(
       NodeConfig config,
+      boolean isForTestKit,
       @Nullable NodeCertificates certificates,
       StartupPriority priority,
       Vertx vertx,
       DataDirectory directory,
       ThreadLoop transfers) {
     this.config = config;
+    this.isForTestKit = isForTestKit;
     this.certificates = certificates;
     this.priority = priority;
     this.vertx = vertx;
@@ -132,6 +135,10 @@ final class ClusterBootstrap {
 
   private PeerTransport listen(@Nullable JoinedCluster joined) throws StartupException {
     PeerOptions options = PeerOptions.of(config.peer(), KnownMembers.addresses(config, joined));
+    if (isForTestKit) {
+      // The wait protects a member whose data directory was emptied. This node never was a member.
+      options = options.withoutFoundingWait();
+    }
     PeerTransport transport =
         PeerTransport.create(
             vertx,

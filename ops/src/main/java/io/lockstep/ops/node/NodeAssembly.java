@@ -58,8 +58,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the parts of a node. The order of the steps in {@link #assemble(ServiceStatus)} matters:
- * each part may use only parts that are ready.
+ * Starts the parts of a node. The order of the steps in {@code assemble} matters: each part may use
+ * only parts that are ready.
  */
 final class NodeAssembly {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
@@ -93,8 +93,9 @@ final class NodeAssembly {
   /**
    * Returns when the node is a member and answers clients. The node need not know a leader by then.
    */
-  static RunningNode assemble(NodeConfig config, ServiceStatus service) throws StartupException {
-    return new NodeAssembly(config).assemble(service);
+  static RunningNode assemble(NodeConfig config, boolean isForTestKit, ServiceStatus service)
+      throws StartupException {
+    return new NodeAssembly(config).assemble(isForTestKit, service);
   }
 
   /**
@@ -110,7 +111,8 @@ final class NodeAssembly {
         (threads, _, size) -> ThreadLimit.newPool(threads, size));
   }
 
-  private RunningNode assemble(ServiceStatus service) throws StartupException {
+  private RunningNode assemble(boolean isForTestKit, ServiceStatus service)
+      throws StartupException {
     // 1. Lock the data directory, and answer clients that the node is starting.
     DataDirectory directory = NodeStorage.openDirectory(config, random);
     ThreadLoop log = new ThreadLoop("log", clock, this::fatal);
@@ -119,7 +121,8 @@ final class NodeAssembly {
     PeriodicChecks checks = new PeriodicChecks(vertx);
     ThreadLoop transfers = new ThreadLoop("transfers", clock, this::fatal);
     ClusterBootstrap bootstrap =
-        new ClusterBootstrap(config, certificates, priority, vertx, directory, transfers);
+        new ClusterBootstrap(
+            config, isForTestKit, certificates, priority, vertx, directory, transfers);
     watchCertificates(checks);
     ClientPort port = new ClientPort(config, certificates, vertx, clock, bootstrap::waiting);
     // 2. Become a member: join a cluster, or form it together with the other founders.

@@ -53,7 +53,7 @@ public final class NodeProcess {
     process.service.report(System.getenv("NOTIFY_SOCKET"));
     writeUrlFile(config, System.getenv("LOCKSTEP_URL_FILE"));
     try {
-      process.startUp();
+      process.startUp(/* isForTestKit= */ control != null);
     } catch (StartupException | RuntimeException failed) {
       if (isRemoved(stop)) {
         throw failed;
@@ -120,11 +120,11 @@ public final class NodeProcess {
   /** Starts a node and returns when it serves linearizable reads. */
   public static NodeProcess start(NodeConfig config) throws StartupException, InterruptedException {
     NodeProcess process = new NodeProcess(config);
-    process.startUp();
+    process.startUp(/* isForTestKit= */ false);
     return process;
   }
 
-  private void startUp() throws StartupException, InterruptedException {
+  private void startUp(boolean isForTestKit) throws StartupException, InterruptedException {
     LOG.info("{} starts with the data in {}", config.id(), config.data());
     LOG.info(
         "{} has the time zone rules {}",
@@ -139,7 +139,7 @@ public final class NodeProcess {
       LOG.warn("{}", files.describe(config.id()));
     }
     CompilerPriority.lower();
-    RunningNode parts = NodeAssembly.assemble(config, service);
+    RunningNode parts = NodeAssembly.assemble(config, isForTestKit, service);
     service.assembled(parts);
     running = parts;
     awaitReady(parts);

@@ -117,11 +117,12 @@ final class PeerConnections {
     }
     Promise<FirstStart> decided = Promise.promise();
     local.foundingVeto().onSuccess(decided::tryComplete);
-    if (founders.size() > 1) {
+    long waitMillis = founders.size() > 1 ? 0 : local.options.times().foundingMillis();
+    if (waitMillis == 0) {
       decided.tryComplete(decision);
     } else {
-      local.vertx.setTimer(
-          local.options.times().foundingMillis(), id -> decided.tryComplete(decision));
+      local.log.info("waiting {} ms for members of an existing cluster to connect", waitMillis);
+      local.vertx.setTimer(waitMillis, id -> decided.tryComplete(decision));
     }
     return decided.future();
   }

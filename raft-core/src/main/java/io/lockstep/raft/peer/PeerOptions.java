@@ -44,6 +44,25 @@ public record PeerOptions(
     return new PeerOptions(listen, cluster, limits, times, source);
   }
 
+  /**
+   * These options, for the only founder of a cluster that cannot replace an existing one. It forms
+   * its cluster without waiting for a veto.
+   */
+  public PeerOptions withoutFoundingWait() {
+    Times atOnce =
+        new Times(
+            times.connectMillis,
+            times.handshakeMillis,
+            times.pingMillis,
+            times.pingsUnansweredMax,
+            times.reconnectMillisMin,
+            times.reconnectMillisMax,
+            times.probeMillis,
+            /* foundingMillis= */ 0,
+            times.snapshotStallMillis);
+    return new PeerOptions(listen, cluster, limits, atOnce, tls);
+  }
+
   /** The defaults, without TLS. */
   public static PeerOptions of(PeerAddress listen, SortedMap<NodeId, PeerAddress> cluster) {
     return new PeerOptions(listen, cluster, Limits.DEFAULT, Times.DEFAULT);
@@ -99,7 +118,7 @@ public record PeerOptions(
    * @param probeMillis the pause between two probes of a peer during the first start
    * @param foundingMillis how long the only founder of a new cluster waits for members of an
    *     existing one to connect. It must be longer than {@code reconnectMillisMax}, so that each of
-   *     them has dialed this node by then
+   *     them has dialed this node by then. With 0, the founder does not wait
    * @param snapshotStallMillis how long a snapshot transfer may make no progress. It must be longer
    *     than the receiver needs to check and sync the whole snapshot
    */
@@ -130,7 +149,7 @@ public record PeerOptions(
       Invariant.check(
           connectMillis > 0 && handshakeMillis > 0 && pingMillis > 0 && probeMillis > 0,
           "times are positive");
-      Invariant.check(foundingMillis > 0, "foundingMillis is positive", foundingMillis, 0);
+      Invariant.check(foundingMillis >= 0, "foundingMillis is not negative", foundingMillis, 0);
       Invariant.check(snapshotStallMillis > 0, "snapshotStallMillis is positive");
       Invariant.check(pingsUnansweredMax > 0, "pingsUnansweredMax is positive");
       Invariant.check(

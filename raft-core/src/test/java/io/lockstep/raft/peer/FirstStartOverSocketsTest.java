@@ -21,6 +21,7 @@ import io.lockstep.raft.identity.Identity;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -161,6 +162,20 @@ class FirstStartOverSocketsTest {
     SortedMap<NodeId, Integer> alone = new TreeMap<>();
     alone.put(N1, ports.get(N1));
     TestNode one = new TestNode(vertx, TestNode.options(N1, alone), empty(N1, 9));
+    nodes.add(one);
+    get(one.transport.listen());
+    assertTrue(get(one.transport.firstStart(f -> kept())).hasCluster());
+  }
+
+  @Test
+  void aSingleFounderWithoutTheFoundingWaitFormsItsClusterAtOnce() {
+    SortedMap<NodeId, Integer> alone = new TreeMap<>();
+    alone.put(N1, ports.get(N1));
+    long foundingMillis = Duration.ofDays(1).toMillis();
+    PeerOptions.Times endless =
+        new PeerOptions.Times(5_000, 10_000, 5_000, 4, 10, 100, 30, foundingMillis, 60_000);
+    PeerOptions options = TestNode.options(N1, alone, endless).withoutFoundingWait();
+    TestNode one = new TestNode(vertx, options, empty(N1, 9));
     nodes.add(one);
     get(one.transport.listen());
     assertTrue(get(one.transport.firstStart(f -> kept())).hasCluster());

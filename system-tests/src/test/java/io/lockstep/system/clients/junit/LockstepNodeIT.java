@@ -1,6 +1,7 @@
 package io.lockstep.system.clients.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,10 +14,11 @@ import org.junit.jupiter.api.Test;
 
 class LockstepNodeIT {
   @Test
-  void nodeIsReadyAfterStartAndGoneAfterClose() throws IOException {
+  void nodeIsReadyWithoutWaitingForAVetoAndGoneAfterClose() throws IOException {
     LockstepNode node = LockstepNode.start();
     try (node) {
       assertEquals(200, status(node));
+      assertFalse(node.log().contains("for members of an existing cluster"), "waited for a veto");
     }
     assertThrows(ConnectException.class, () -> status(node));
     node.close();
