@@ -1,6 +1,7 @@
 package io.lockstep.bench;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.lockstep.bench.cluster.Certificates;
 import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.cluster.EtcdCluster;
 import io.lockstep.bench.cluster.LockstepCluster;
@@ -61,6 +62,8 @@ final class ClusterOptions {
       description = "the program for the Python rows (default: a python3 that has kazoo)")
   private @Nullable String python;
 
+  private @Nullable Certificates tls;
+
   Path home() {
     return home;
   }
@@ -74,12 +77,13 @@ final class ClusterOptions {
   }
 
   LockstepCluster lockstep(int nodes) {
-    return LockstepCluster.of(home, basePort, nodes);
+    return withChosenTls(LockstepCluster.of(home, basePort, nodes));
   }
 
   /** Three nodes with TLS, which can run beside those without. */
   LockstepCluster lockstepWithTls(Path certificates) throws IOException {
-    return LockstepCluster.withTls(home, basePort + 50, certificates);
+    return LockstepCluster.of(home, basePort + 50, Cluster.NODES)
+        .withTls(Certificates.create(home, certificates));
   }
 
   LockstepZookeeperCluster lockstepForZookeeperClients(int nodes) {
@@ -88,7 +92,7 @@ final class ClusterOptions {
   }
 
   LockstepCluster baseline(Path otherHome, int nodes) {
-    return LockstepCluster.baseline(otherHome, basePort + 70, nodes);
+    return withChosenTls(LockstepCluster.baseline(otherHome, basePort + 70, nodes));
   }
 
   EtcdCluster etcd(String program, int nodes) {
@@ -96,7 +100,21 @@ final class ClusterOptions {
   }
 
   ZookeeperCluster zookeeper(int nodes) {
-    return new ZookeeperCluster(basePort + 200, nodes);
+    ZookeeperCluster plain = new ZookeeperCluster(basePort + 200, nodes);
+    return tls == null ? plain : plain.withTls(tls);
+  }
+
+  /** From now on, the clusters of Lockstep, of the baseline and of ZooKeeper have TLS. */
+  void useTls(Path emptyFolder) throws IOException {
+    tls = Certificates.create(home, emptyFolder);
+  }
+
+  boolean usesTls() {
+    return tls != null;
+  }
+
+  private LockstepCluster withChosenTls(LockstepCluster plain) {
+    return tls == null ? plain : plain.withTls(tls);
   }
 
   /** Prepares Lockstep, and prints the machine and Lockstep's version. */

@@ -1,17 +1,24 @@
 package io.lockstep.bench;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.lockstep.bench.client.ClusterClient;
+import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.compare.Effort;
 import io.lockstep.bench.compare.Work;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** Compares Lockstep with etcd and ZooKeeper. */
 @Command(
@@ -47,10 +54,37 @@ final class CompareCommand implements Callable<Integer> {
       description = "the rows to measure: ${COMPLETION-CANDIDATES} (default: all)")
   private @Nullable List<Work> only;
 
+  @Option(
+      names = "--tls",
+      description =
+          "only the Java rows, with TLS and client certificates, on Lockstep and ZooKeeper."
+              + " Lockstep also enforces permissions")
+  private boolean tls;
+
+  @Spec private @Nullable CommandSpec spec;
+
   @Override
   public Integer call() throws IOException {
+    if (tls) {
+      return compareWithTls(requireNonNullElse(only, Work.JAVA));
+    }
     List<Work> rows = requireNonNullElse(only, quick ? Work.MAIN : List.of(Work.values()));
     return options.compare(others.chosen(options), rows, effort());
+  }
+
+  private int compareWithTls(List<Work> rows) throws IOException {
+    if (!Work.JAVA.containsAll(rows)) {
+      throw new ParameterException(
+          requireNonNull(spec).commandLine(),
+          "with --tls, choose only among the rows " + Work.JAVA);
+    }
+    Path certificates = Files.createTempDirectory(options.data(), "certificates");
+    try {
+      options.useTls(certificates);
+      return options.compare(others.chosen(options), rows, effort());
+    } finally {
+      RunningCluster.delete(certificates);
+    }
   }
 
   Effort effort() {

@@ -26,7 +26,9 @@ final class OtherProducts {
   @Option(
       names = "--baseline",
       paramLabel = "DIR",
-      description = "another checkout or release of Lockstep, to measure in turns with this one")
+      description =
+          "another checkout or release of Lockstep, whose nodes and Java library take turns with"
+              + " these")
   private @Nullable Path baseline;
 
   /** For each chosen product, a function from the number of nodes to a cluster. */
@@ -37,10 +39,10 @@ final class OtherProducts {
       options.prepare(otherHome);
       others.add(nodes -> options.baseline(otherHome, nodes));
     }
-    if (includes("zookeeper-port")) {
+    if (includes("zookeeper-port") && !options.usesTls()) {
       others.add(options::lockstepForZookeeperClients);
     }
-    if (includes("etcd")) {
+    if (includes("etcd") && !options.usesTls()) {
       others.add(nodes -> options.etcd(etcd, nodes));
     }
     if (includes("ZooKeeper")) {

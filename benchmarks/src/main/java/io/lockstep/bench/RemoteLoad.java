@@ -2,15 +2,11 @@ package io.lockstep.bench;
 
 import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.load.BlockingWork;
+import io.lockstep.bench.load.LoadThreads;
 import io.lockstep.bench.load.Measurement;
-import io.lockstep.bench.load.OperationLoop;
-import io.lockstep.bench.load.OperationLoop.Plan;
 import io.lockstep.client.Lease;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.PutOption;
-import io.vertx.core.Context;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +44,6 @@ final class RemoteLoad {
 
   /** Prints a table. Returns whether each row has had successes and no failure. */
   boolean run(int threads) throws InterruptedException {
-    Vertx vertx = Vertx.vertx();
     try (Lease lease = clients.getFirst().leases().grant(WAIT)) {
       List<Row> rows = rows(threads, PutOption.lease(lease.id()));
       for (Row row : rows) {
@@ -59,7 +54,7 @@ final class RemoteLoad {
       out.println("| --- | ---: | ---: | ---: | ---: | ---: |");
       boolean succeeded = true;
       for (Row row : rows) {
-        Measurement result = measure(vertx, row);
+        Measurement result = measure(row);
         succeeded &= result.failures() == 0 && result.perSecond() > 0;
         out.printf(
             Locale.ROOT,
@@ -73,8 +68,6 @@ final class RemoteLoad {
         out.flush();
       }
       return succeeded;
-    } finally {
-      vertx.close().await();
     }
   }
 
@@ -98,17 +91,15 @@ final class RemoteLoad {
     }
   }
 
-  private Measurement measure(Vertx vertx, Row row) {
-    Context loop = vertx.getOrCreateContext();
-    List<BlockingWork> threads =
+  private Measurement measure(Row row) {
+    List<BlockingWork> operations =
         IntStream.range(0, row.threads)
             .<BlockingWork>mapToObj(
                 i -> () -> row.step.run(clients.get(i % clients.size()), folder + i))
             .toList();
-    Plan<BlockingWork> plan =
-        new Plan<>(threads, work -> BlockingWork.start(loop, work), 0, seconds / 2, seconds);
-    Promise<Measurement> result = Promise.promise();
-    loop.runOnContext(_ -> OperationLoop.run(vertx, plan, () -> 0).onComplete(result));
-    return result.future().await();
+    try (LoadThreads threads = new LoadThreads(Thread.ofPlatform().factory(), operations)) {
+      Measurement _ = threads.run(Duration.ofSeconds(seconds / 2)); // The warm-up.
+      return threads.run(Duration.ofSeconds(seconds));
+    }
   }
 }

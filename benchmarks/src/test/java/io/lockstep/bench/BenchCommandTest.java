@@ -67,6 +67,12 @@ class BenchCommandTest {
   }
 
   @Test
+  void tlsWithARowOfAnotherClientIsRefusedBeforeANodeStarts() {
+    assertEquals(2, line.execute("compare", "--tls", "--only", "java_locks,put"));
+    assertTrue(output.toString().contains("with --tls, choose only among"), output.toString());
+  }
+
+  @Test
   void zeroTurnsAreRefusedBeforeANodeStarts() {
     assertEquals(2, line.execute("compare", "--turns", "0"));
     assertTrue(output.toString().contains("'0' is not a positive number"), output.toString());

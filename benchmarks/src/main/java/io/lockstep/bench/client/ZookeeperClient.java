@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -40,6 +42,11 @@ public final class ZookeeperClient implements ClusterClient {
   private final byte[] value;
   private final Reads reads;
   private final SplittableRandom random = new SplittableRandom();
+
+  /** Curator's locks block. The thread starts with the first lock cycle. */
+  private final ExecutorService lockThread =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
+
   private @Nullable CuratorFramework curator;
 
   private ZookeeperClient(
@@ -168,6 +175,7 @@ public final class ZookeeperClient implements ClusterClient {
     }
     InterProcessMutex mutex = new InterProcessMutex(used, "/locks/" + name);
     return BlockingWork.start(
+        lockThread,
         loop,
         () -> {
           mutex.acquire();
@@ -243,6 +251,7 @@ public final class ZookeeperClient implements ClusterClient {
   @Override
   public void close() {
     CuratorFramework used = curator;
+    lockThread.shutdown();
     Thread.startVirtualThread(() -> {
       if (used != null) {
         used.close();

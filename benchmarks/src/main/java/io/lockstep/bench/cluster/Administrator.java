@@ -27,6 +27,20 @@ public final class Administrator {
     return IntStream.range(0, count).mapToObj(i -> createUser("user-" + i)).toList();
   }
 
+  /** Leaves the user of the clients' certificate only the permissions that the Java rows need. */
+  public void restrictToJavaRows() {
+    send(
+        "PUT",
+        "/v1/roles/java-rows",
+        """
+        {"permissions": [
+          {"on": "key", "prefix": "bench/", "may": ["read", "write"]},
+          {"on": "lock", "prefix": "lock-", "may": ["write"]},
+          {"on": "lease", "may": ["write"]}]}
+        """);
+    send("PUT", "/v1/users/" + LockstepCluster.USER, "{\"roles\":[\"java-rows\"]}");
+  }
+
   public void setMode(String mode) {
     send("POST", "/v1/auth", "{\"mode\":\"" + mode + "\"}");
   }

@@ -1,13 +1,14 @@
 package io.lockstep.bench.cluster;
 
 import io.lockstep.bench.client.ClusterClient;
-import io.lockstep.bench.client.LockLibrary;
+import io.lockstep.bench.client.JavaLibrary;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The nodes of one product on this machine, with its default durable settings. */
 public interface Cluster {
@@ -45,13 +46,18 @@ public interface Cluster {
   /** Whether the nodes compile their code while they run, and so need a long warm-up. */
   boolean runsOnJvm();
 
-  /** Connects the product's Java library to all nodes. */
-  default LockLibrary library() {
-    return library(clientPorts());
+  /** The product's Java library. */
+  JavaLibrary.Kind library();
+
+  /** The ports for the Java library. */
+  default List<Integer> libraryPorts() {
+    return clientPorts();
   }
 
-  /** Connects the product's Java library to the nodes with these client ports. */
-  LockLibrary library(List<Integer> ports);
+  /** Null unless the Java library needs TLS. */
+  default @Nullable Certificates certificates() {
+    return null;
+  }
 
   /** Fails while a client would have to retry its connection to a starting node. */
   default Future<?> acceptsClients(Vertx vertx, int node) {

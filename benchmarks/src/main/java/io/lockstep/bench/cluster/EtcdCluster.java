@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.bench.client.ClusterClient;
 import io.lockstep.bench.client.EtcdClient;
 import io.lockstep.bench.client.HttpCalls;
-import io.lockstep.bench.client.LockLibrary;
+import io.lockstep.bench.client.JavaLibrary;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -81,8 +81,8 @@ public final class EtcdCluster implements Cluster {
   }
 
   @Override
-  public LockLibrary library(List<Integer> ports) {
-    return LockLibrary.jetcd(ports);
+  public JavaLibrary.Kind library() {
+    return JavaLibrary.Kind.JETCD;
   }
 
   @Override

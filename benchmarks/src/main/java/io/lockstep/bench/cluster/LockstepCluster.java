@@ -2,7 +2,7 @@ package io.lockstep.bench.cluster;
 
 import io.lockstep.bench.client.ClusterClient;
 import io.lockstep.bench.client.HttpCalls;
-import io.lockstep.bench.client.LockLibrary;
+import io.lockstep.bench.client.JavaLibrary;
 import io.lockstep.bench.client.LockstepClient;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -23,23 +23,23 @@ public final class LockstepCluster implements Cluster {
   private static final String PRODUCT = "Lockstep";
 
   private final String product;
-  private final String launcher;
+  private final Path home;
   private final int nodes;
   private final int port;
   private final boolean relayed;
 
-  /** Has a folder for each node and one for the clients; null without TLS. */
-  private final @Nullable Path certificates;
+  /** Null without TLS. */
+  private final @Nullable Certificates certificates;
 
   private LockstepCluster(
       String product,
-      String launcher,
+      Path home,
       int port,
       int nodes,
-      @Nullable Path certificates,
+      @Nullable Certificates certificates,
       boolean relayed) {
     this.product = product;
-    this.launcher = launcher;
+    this.home = home;
     this.relayed = relayed;
     this.nodes = nodes;
     this.port = port;
@@ -48,31 +48,31 @@ public final class LockstepCluster implements Cluster {
 
   /** The nodes use the 20 ports from {@code port} on. */
   public static LockstepCluster of(Path home, int port, int nodes) {
-    return new LockstepCluster(PRODUCT, launcher(home), port, nodes, null, false);
+    return new LockstepCluster(PRODUCT, home, port, nodes, null, false);
   }
 
   /** Nodes of another version, with a column of their own. */
   public static LockstepCluster baseline(Path home, int port, int nodes) {
-    return new LockstepCluster("Baseline", launcher(home), port, nodes, null, false);
+    return new LockstepCluster("Baseline", home, port, nodes, null, false);
   }
 
-  private static String launcher(Path home) {
+  static String launcher(Path home) {
     return home.resolve("bin").resolve("lockstep").toString();
   }
 
-  /** Three nodes with TLS for members and clients. Creates the certificates in an empty folder. */
-  public static LockstepCluster withTls(Path home, int port, Path certificates) throws IOException {
-    String launcher = launcher(home);
-    String ca = certificates.resolve("ca").toString();
-    Commands.run(launcher, "certs", "ca", "--cluster", "bench", "--dir", ca);
-    for (int node = 0; node < NODES; node++) {
-      String out = certificates.resolve(id(node)).toString();
-      Commands.run(
-          launcher, "certs", "node", id(node), "--host", "127.0.0.1", "--ca", ca, "--out", out);
-    }
-    String out = certificates.resolve(USER).toString();
-    Commands.run(launcher, "certs", "user", USER, "--ca", ca, "--out", out);
-    return new LockstepCluster(PRODUCT, launcher, port, NODES, certificates, false);
+  /** The same nodes, with TLS for members and clients. They then enforce permissions. */
+  public LockstepCluster withTls(Certificates used) {
+    return new LockstepCluster(product, home, port, nodes, used, relayed);
+  }
+
+  /** The checkout or release that the nodes run from. */
+  public Path home() {
+    return home;
+  }
+
+  @Override
+  public @Nullable Certificates certificates() {
+    return certificates;
   }
 
   public static String id(int node) {
@@ -86,7 +86,7 @@ public final class LockstepCluster implements Cluster {
 
   @Override
   public String version() throws IOException {
-    return Commands.run(launcher, "version").getFirst();
+    return Commands.run(launcher(home), "version").getFirst();
   }
 
   @Override
@@ -101,7 +101,7 @@ public final class LockstepCluster implements Cluster {
         IntStream.range(0, nodes)
             .mapToObj(member -> id(member) + "=" + peerAddress(member))
             .collect(Collectors.joining(","));
-    List<String> command = new ArrayList<>(List.of(launcher, "node", "--id", id(node)));
+    List<String> command = new ArrayList<>(List.of(launcher(home), "node", "--id", id(node)));
     command.addAll(List.of("--data", directory.toString()));
     command.addAll(
         node < nodes
@@ -115,7 +115,7 @@ public final class LockstepCluster implements Cluster {
     // All clients have one address.
     command.addAll(List.of("--connections-per-address", "20000"));
     if (certificates != null) {
-      command.addAll(List.of("--tls", certificates.resolve(id(node)).toString()));
+      command.addAll(List.of("--tls", certificates.ofNode(node).toString()));
     }
     return command;
   }
@@ -132,7 +132,7 @@ public final class LockstepCluster implements Cluster {
 
   @Override
   public LockstepCluster behindRelays() {
-    return new LockstepCluster(product, launcher, port, nodes, certificates, true);
+    return new LockstepCluster(product, home, port, nodes, certificates, true);
   }
 
   @Override
@@ -146,8 +146,8 @@ public final class LockstepCluster implements Cluster {
   }
 
   @Override
-  public LockLibrary library(List<Integer> ports) {
-    return LockLibrary.lockstep(ports);
+  public JavaLibrary.Kind library() {
+    return JavaLibrary.Kind.LOCKSTEP;
   }
 
   private int peerPort(int node) {
@@ -187,7 +187,7 @@ public final class LockstepCluster implements Cluster {
 
   /** Opens a connection to a node. Call on the event loop. */
   public Future<HttpCalls> open(Vertx vertx, int node) {
-    Path tls = certificates == null ? null : certificates.resolve(USER);
+    Path tls = certificates == null ? null : certificates.ofClients();
     return HttpCalls.connect(vertx, port + node, tls);
   }
 

@@ -1,7 +1,7 @@
 package io.lockstep.bench.cluster;
 
 import io.lockstep.bench.client.ClusterClient;
-import io.lockstep.bench.client.LockLibrary;
+import io.lockstep.bench.client.JavaLibrary;
 import io.lockstep.bench.client.ZookeeperClient;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -58,8 +58,8 @@ public record LockstepZookeeperCluster(LockstepCluster lockstep, int port, boole
   }
 
   @Override
-  public LockLibrary library(List<Integer> ports) {
-    return LockLibrary.curator(ports);
+  public JavaLibrary.Kind library() {
+    return JavaLibrary.Kind.CURATOR;
   }
 
   @Override

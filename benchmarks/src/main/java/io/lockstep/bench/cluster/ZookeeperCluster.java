@@ -1,7 +1,7 @@
 package io.lockstep.bench.cluster;
 
 import io.lockstep.bench.client.ClusterClient;
-import io.lockstep.bench.client.LockLibrary;
+import io.lockstep.bench.client.JavaLibrary;
 import io.lockstep.bench.client.ZookeeperClient;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -14,22 +14,47 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.Version;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes of ZooKeeper. Its library, which the clients need anyway, contains the server. */
 public final class ZookeeperCluster implements Cluster {
+  private static final int TLS_PORT_OFFSET = 5;
+
   private final int port;
   private final int nodes;
   private final boolean relayed;
+  private final @Nullable Certificates certificates;
 
   /** The nodes use the 30 ports from {@code port} on. */
   public ZookeeperCluster(int port, int nodes) {
-    this(port, nodes, false);
+    this(port, nodes, false, null);
   }
 
-  private ZookeeperCluster(int port, int nodes, boolean relayed) {
+  private ZookeeperCluster(
+      int port, int nodes, boolean relayed, @Nullable Certificates certificates) {
     this.port = port;
     this.nodes = nodes;
     this.relayed = relayed;
+    this.certificates = certificates;
+  }
+
+  /**
+   * The same nodes, whose {@link #libraryPorts} demand TLS and a client certificate. The members
+   * and the benchmark's probes use no TLS.
+   */
+  public ZookeeperCluster withTls(Certificates used) {
+    return new ZookeeperCluster(port, nodes, relayed, used);
+  }
+
+  @Override
+  public @Nullable Certificates certificates() {
+    return certificates;
+  }
+
+  @Override
+  public List<Integer> libraryPorts() {
+    int offset = certificates == null ? 0 : TLS_PORT_OFFSET;
+    return clientPorts().stream().map(plain -> plain + offset).toList();
   }
 
   /** The port for the followers of a node, and the port for elections. */
@@ -54,7 +79,7 @@ public final class ZookeeperCluster implements Cluster {
 
   @Override
   public ZookeeperCluster behindRelays() {
-    return new ZookeeperCluster(port, nodes, true);
+    return new ZookeeperCluster(port, nodes, true, certificates);
   }
 
   @Override
@@ -68,8 +93,8 @@ public final class ZookeeperCluster implements Cluster {
   }
 
   @Override
-  public LockLibrary library(List<Integer> ports) {
-    return LockLibrary.curator(ports);
+  public JavaLibrary.Kind library() {
+    return JavaLibrary.Kind.CURATOR_WITH_SYNC;
   }
 
   @Override
@@ -98,6 +123,22 @@ public final class ZookeeperCluster implements Cluster {
       IntStream ports = relayed && i != node ? peerPorts(i).map(Cluster::relayPort) : peerPorts(i);
       ports.forEach(each -> configuration.append(':').append(each));
       configuration.append('\n');
+    }
+    if (certificates != null) {
+      Path files = certificates.ofNode(node);
+      configuration.append(
+          """
+          secureClientPort=%s
+          serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+          ssl.keyStore.location=%s
+          ssl.trustStore.location=%s
+          ssl.trustStore.type=PEM
+          ssl.hostnameVerification=false
+          """
+              .formatted(
+                  libraryPorts().get(node),
+                  files.resolve(JavaLibrary.KEY_STORE),
+                  files.resolve("ca.crt")));
     }
     Path file = directory.resolve("zoo.cfg");
     Files.writeString(file, configuration);

@@ -1,5 +1,6 @@
 package io.lockstep.bench.compare;
 
+import io.lockstep.bench.cluster.Administrator;
 import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.cluster.LockstepCluster;
 import io.lockstep.bench.cluster.LockstepZookeeperCluster;
@@ -109,11 +110,20 @@ public final class Comparison {
     }
     try (StartedClusters started = new StartedClusters()) {
       for (Cluster cluster : clusters) {
-        started.start(cluster).writeAllKeys();
+        RunningCluster running = started.start(cluster);
+        running.writeAllKeys();
+        if (cluster instanceof LockstepCluster && cluster.certificates() != null) {
+          new Administrator(running).restrictToJavaRows();
+        }
       }
-      Turns turns = new Turns(started.all, python, effort, report);
-      turns.warmUp(Work.PUT);
-      inTurns.forEach(work -> report.attempt(effort.describe(work), () -> turns.measureWarm(work)));
+      try (Turns turns = new Turns(started.all, python, effort, report)) {
+        if (!Work.JAVA.containsAll(works)) {
+          turns.warmUp(Work.PUT);
+        }
+        for (Work work : inTurns) {
+          report.attempt(effort.describe(work), () -> turns.measureWarm(work));
+        }
+      }
     }
   }
 
@@ -130,8 +140,9 @@ public final class Comparison {
       }
       long elapsed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
       started.all.getFirst().pause(AFTER_START_MILLIS - elapsed);
-      Turns turns = new Turns(started.all, python, effort, report);
-      cold.forEach(work -> report.attempt(effort.describe(work), () -> turns.measureCold(work)));
+      try (Turns turns = new Turns(started.all, python, effort, report)) {
+        cold.forEach(work -> report.attempt(effort.describe(work), () -> turns.measureCold(work)));
+      }
     }
   }
 

@@ -2,7 +2,6 @@ package io.lockstep.bench.compare;
 
 import io.lockstep.bench.client.EtcdGrpcClient;
 import io.lockstep.bench.cluster.Cluster;
-import io.lockstep.bench.cluster.EtcdCluster;
 import io.lockstep.bench.cluster.RunningCluster;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClientAgent;
@@ -26,7 +25,6 @@ public record GrpcWorkloads(RunningCluster running) implements Workloads {
   public @Nullable Workload create(Work work) {
     Function<EtcdGrpcClient, Future<Void>> ownLock =
         client -> client.lock(Workloads.ownLock(client));
-    boolean jetcd = running.cluster instanceof EtcdCluster;
     return switch (work) {
       case PUT -> clients(64, EtcdGrpcClient::put);
       case PUT_1 -> clients(1, EtcdGrpcClient::put);
@@ -34,9 +32,6 @@ public record GrpcWorkloads(RunningCluster running) implements Workloads {
       case LOCK_1, ETCD_LOCK_1 -> clients(1, ownLock);
       case LOCKS, ETCD_LOCKS -> clients(64, ownLock);
       case ONE_LOCK, ETCD_ONE_LOCK -> clients(16, client -> client.lock("shared-grpc"));
-      case JAVA_LOCK_1 -> jetcd ? library(1, 1) : null;
-      case JAVA_LOCKS -> jetcd ? library(64, 64) : null;
-      case JAVA_ONE_LOCK -> jetcd ? library(16, 1) : null;
       default -> null;
     };
   }

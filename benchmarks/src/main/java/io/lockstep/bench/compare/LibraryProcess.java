@@ -7,11 +7,14 @@ import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.load.Measurement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -23,14 +26,21 @@ import org.HdrHistogram.Histogram;
  *   <li>{@code lock THREADS LOCKS} acquires and releases; Node and asyncio have one task
  *   <li>{@code get BYTES} and {@code put BYTES} use one key
  *   <li>{@code watch FIRST COUNT} opens a watch, and reads the events of consecutive revisions
+ *   <li>{@code clients COUNT} gives each thread a client and a lock of its own; only Java
+ *   <li>{@code virtual THREADS} gets and puts in virtual threads with one client; only Java
+ *   <li>{@code disconnect} closes the clients; only Java
  * </ul>
  *
  * <p>The program repeats the work until the time is over, and prints one line with the latency of
- * each operation in microseconds. It ends at the end of the input, or at the first wrong result.
+ * each operation in microseconds, or {@value #FAILED} in its place. It ends at the end of the
+ * input, or at the first wrong result.
  */
 public final class LibraryProcess implements AutoCloseable {
+  static final String FAILED = "failed";
+
   private static final int SECONDS_OVER_MAX = 60;
   private static final Pattern NUMBER = Pattern.compile("[0-9]+");
+  private static final Pattern FAILURE = Pattern.compile(FAILED);
 
   private final String library;
   private final RunningCluster running;
@@ -55,6 +65,23 @@ public final class LibraryProcess implements AutoCloseable {
     return process.isAlive();
   }
 
+  /** The number of open sockets of the program; 0 once it has ended. Any thread may call this. */
+  long sockets() {
+    try (Stream<Path> files = Files.list(Path.of("/proc", Long.toString(process.pid()), "fd"))) {
+      return files.filter(LibraryProcess::isSocket).count();
+    } catch (IOException | UncheckedIOException ended) {
+      return 0;
+    }
+  }
+
+  private static boolean isSocket(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString().startsWith("socket:");
+    } catch (IOException closed) {
+      return false;
+    }
+  }
+
   /** The time of the result includes the start of the program, so the first turn is a warm-up. */
   public Measurement turn(String work, int seconds) {
     long cpuBefore = running.nodes.cpuMicros();
@@ -77,7 +104,8 @@ public final class LibraryProcess implements AutoCloseable {
     }
     Histogram latencies = Measurement.emptyLatencies();
     NUMBER.matcher(line).results().forEach(n -> latencies.recordValue(Long.parseLong(n.group())));
-    return new Measurement(elapsed, latencies, 0, running.nodes.cpuMicros() - cpuBefore, 0);
+    long failures = FAILURE.matcher(line).results().count();
+    return new Measurement(elapsed, latencies, failures, running.nodes.cpuMicros() - cpuBefore, 0);
   }
 
   /** Lets the client close, so that no session or lease of it expires during a later work. */

@@ -1,19 +1,22 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.client.ClusterClient;
-import io.lockstep.bench.cluster.EtcdCluster;
 import io.lockstep.bench.cluster.LockstepZookeeperCluster;
 import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.cluster.RunningCluster.Clients;
 import io.lockstep.bench.load.Measurement;
 import io.lockstep.bench.load.OperationLoop.Plan;
 import io.vertx.core.Future;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The workloads over HTTP and JSON for Lockstep and etcd, and over ZooKeeper's own protocol. */
 record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implements Workloads {
   private static final int LARGE_VALUE_BYTES = 64 * 1_024;
+  private static final int WATCHERS = 1_000;
 
   /** A high percentile at a low rate needs more time for the same precision. */
   private static final int PERCENTILE_TIME_FACTOR = 2;
@@ -25,7 +28,6 @@ record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implement
 
   @Override
   public @Nullable Workload create(Work work) {
-    boolean jetcd = running.cluster instanceof EtcdCluster; // It belongs to the column of gRPC.
     boolean hasStaleReads = !(running.cluster instanceof LockstepZookeeperCluster);
     return switch (work) {
       case PUT -> clients(64, ClusterClient::put);
@@ -42,9 +44,6 @@ record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implement
       case ETCD_LOCK_1 -> clients(1, client -> client.lockAsEtcd(Workloads.ownLock(client)));
       case ETCD_LOCKS -> clients(64, client -> client.lockAsEtcd(Workloads.ownLock(client)));
       case ETCD_ONE_LOCK -> clients(16, client -> client.lockAsEtcd("shared"));
-      case JAVA_LOCK_1 -> jetcd ? null : library(1, 1);
-      case JAVA_LOCKS -> jetcd ? null : library(64, 64);
-      case JAVA_ONE_LOCK -> jetcd ? null : library(16, 1);
       case PYTHON_LOCK_1 -> python.create(running, 1, 1);
       case PYTHON_LOCKS -> python.create(running, 64, 64);
       case PYTHON_ONE_LOCK -> python.create(running, 16, 1);
@@ -53,6 +52,7 @@ record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implement
           renewals(ClusterClient::renewInBulk, running.cluster.leasesPerRequest());
       case WATCHES -> watches(10, PERCENTILE_TIME_FACTOR);
       case EVENTS -> watches(100, 1);
+      case FOLLOWER_WATCH -> watchAtFollower();
       case PUT_LARGE -> largePuts();
       default -> throw new IllegalArgumentException(work + " is not measured in turns");
     };
@@ -96,10 +96,28 @@ record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implement
   }
 
   private Workload watches(int writesPerSecond, int timeFactor) {
-    Clients writer = running.connect(1);
+    return watches(running.connect(1), running.connect(WATCHERS), writesPerSecond, timeFactor);
+  }
+
+  /** The writer uses the leader, so that only the watch waits for a commit at the follower. */
+  private Workload watchAtFollower() {
+    int leader;
+    try {
+      leader = running.leader();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    int follower = (leader + 1) % running.cluster.nodes();
+    return watches(
+        running.connect(1, RunningCluster.VALUE_BYTES, List.of(leader)),
+        running.connect(1, RunningCluster.VALUE_BYTES, List.of(follower)),
+        /* writesPerSecond= */ 200,
+        PERCENTILE_TIME_FACTOR);
+  }
+
+  private Workload watches(Clients writer, Clients watchers, int writesPerSecond, int timeFactor) {
     WatchLatencies watches =
         new WatchLatencies(running.vertx, writer.all.getFirst(), running.nodes::cpuMicros);
-    Clients watchers = running.connect(WatchLatencies.WATCHERS);
     running.await(() -> watches.watch(watchers.all));
     return new Workload(
         seconds ->

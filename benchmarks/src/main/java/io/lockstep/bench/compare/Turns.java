@@ -8,19 +8,26 @@ import java.util.Map;
 import java.util.Set;
 
 /** Measures works on clusters that run side by side. One of them has work at any moment. */
-final class Turns {
+final class Turns implements AutoCloseable {
   /** Only its clients need a warm-up if a product does not run on a JVM. */
   private static final int CLIENT_WARMUP_SECONDS = 2;
 
-  private final List<Workloads> columns;
+  private final List<Workloads> protocols;
+  private final List<JavaWorkloads> javaLibraries;
   private final Effort effort;
   private final Report report;
   private final Set<Work> warmedUp = EnumSet.noneOf(Work.class);
 
   Turns(List<RunningCluster> clusters, PythonLibraries python, Effort effort, Report report) {
-    this.columns = clusters.stream().flatMap(each -> Workloads.of(each, python).stream()).toList();
+    this.protocols =
+        clusters.stream().flatMap(each -> Workloads.of(each, python).stream()).toList();
+    this.javaLibraries = clusters.stream().map(each -> new JavaWorkloads(each, report)).toList();
     this.effort = effort;
     this.report = report;
+  }
+
+  private List<? extends Workloads> columns(Work work) {
+    return Work.JAVA.contains(work) ? javaLibraries : protocols;
   }
 
   /** Runs a work without measuring it, unless it has already had its warm-up. */
@@ -28,11 +35,12 @@ final class Turns {
     if (!warmedUp.add(work)) {
       return;
     }
-    for (Workloads column : columns) {
-      // The puts of the product's own API come first, and compile most of the code.
-      boolean first = work == Work.PUT && column instanceof OwnApiWorkloads;
+    for (Workloads column : columns(work)) {
+      // The first work of a cluster compiles most of the code.
+      boolean first = warmedUp.size() == 1 && !(column instanceof GrpcWorkloads);
       int seconds = first ? effort.warmup() : effort.warmup() / 3;
-      if (!column.running().cluster.runsOnJvm()) {
+      // A Java library compiles its own code, whatever the nodes run on.
+      if (!column.running().cluster.runsOnJvm() && !(column instanceof JavaWorkloads)) {
         seconds = Math.min(seconds, CLIENT_WARMUP_SECONDS);
       }
       try (Workload workload = column.create(work)) {
@@ -45,16 +53,21 @@ final class Turns {
 
   /** Measures a work after a warm-up with its kind of requests. */
   void measureWarm(Work work) {
-    switch (work) {
-      case GET, GET_256, STALE_GET, MIX -> warmUp(Work.GET);
-      case LOCK_1, LOCKS, ONE_LOCK -> warmUp(Work.LOCKS);
-      case JAVA_LOCK_1, JAVA_LOCKS, JAVA_ONE_LOCK -> warmUp(Work.JAVA_LOCKS);
-      case PYTHON_LOCK_1, PYTHON_LOCKS, PYTHON_ONE_LOCK -> warmUp(Work.PYTHON_LOCKS);
-      default -> {} // The cluster has had puts, and the other works need little other code.
-    }
-    if (work == Work.ONE_LOCK || work == Work.JAVA_ONE_LOCK) {
-      warmUp(work); // Waiting runs other code, in the nodes and in the clients.
-    }
+    List<Work> warmUps =
+        switch (work) {
+          case GET, GET_256, STALE_GET, MIX -> List.of(Work.GET);
+          case LOCK_1, LOCKS -> List.of(Work.LOCKS);
+          // Waiting runs other code, in the nodes and in the clients.
+          case ONE_LOCK -> List.of(Work.LOCKS, Work.ONE_LOCK);
+          case JAVA_LOCK_1, JAVA_LOCKS_4, JAVA_LOCKS_16, JAVA_LOCKS, JAVA_LOCKS_256, JAVA_CLIENTS ->
+              List.of(Work.JAVA_LOCKS);
+          case JAVA_ONE_LOCK_4, JAVA_ONE_LOCK, JAVA_ONE_LOCK_256 ->
+              List.of(Work.JAVA_LOCKS, Work.JAVA_ONE_LOCK);
+          case JAVA_VIRTUAL -> List.of(Work.JAVA_VIRTUAL);
+          case PYTHON_LOCK_1, PYTHON_LOCKS, PYTHON_ONE_LOCK -> List.of(Work.PYTHON_LOCKS);
+          default -> List.of(); // The cluster has had puts, and these works need little other code.
+        };
+    warmUps.forEach(this::warmUp);
     measure(work, 1);
   }
 
@@ -66,7 +79,7 @@ final class Turns {
   private void measure(Work work, int warmupSeconds) {
     Map<String, Workload> workloads = new LinkedHashMap<>();
     try {
-      for (Workloads column : columns) {
+      for (Workloads column : columns(work)) {
         Workload workload = column.create(work);
         if (workload != null) {
           workloads.put(column.column(), workload);
@@ -85,5 +98,10 @@ final class Turns {
     } finally {
       workloads.values().forEach(Workload::close);
     }
+  }
+
+  @Override
+  public void close() {
+    javaLibraries.forEach(JavaWorkloads::close);
   }
 }

@@ -12,12 +12,10 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a key at a fixed rate while many clients watch it. Each value is the time at which its
- * write was due. Owned by the event loop.
+ * Writes a key at a fixed rate while clients watch it. Each value is the time at which its write
+ * was due. Owned by the event loop.
  */
 final class WatchLatencies {
-  static final int WATCHERS = 1_000;
-
   private static final int LAST_EVENTS_SECONDS = 30;
 
   /** A product that has fallen behind gets no write later than this after the time of a run. */
@@ -30,6 +28,7 @@ final class WatchLatencies {
   /** Fails when a watch ends, also between two runs. */
   private final Promise<Void> watchEnded = Promise.promise();
 
+  private int watcherCount;
   private @Nullable Run run;
 
   WatchLatencies(Vertx vertx, ClusterClient writer, LongSupplier cpuMicros) {
@@ -40,6 +39,7 @@ final class WatchLatencies {
 
   /** Creates the key, and lets the clients watch it. */
   Future<?> watch(List<ClusterClient> watchers) {
+    watcherCount = watchers.size();
     return writer
         .publish(Long.toString(System.nanoTime()))
         .compose(ignored ->
@@ -108,7 +108,7 @@ final class WatchLatencies {
           .recover(late ->
               Future.failedFuture(
                   "only %d of %d watchers got the last value within %d s"
-                      .formatted(watchersWithLastValue, WATCHERS, LAST_EVENTS_SECONDS)));
+                      .formatted(watchersWithLastValue, watcherCount, LAST_EVENTS_SECONDS)));
     }
 
     private Future<Void> publish(long dueNanos) {
@@ -128,7 +128,7 @@ final class WatchLatencies {
       }
       long micros = (System.nanoTime() - value) / 1_000;
       latencies.recordValue(Math.min(Measurement.HIGHEST_MICROS, micros));
-      if (value == lastValue && ++watchersWithLastValue == WATCHERS) {
+      if (value == lastValue && ++watchersWithLastValue == watcherCount) {
         lastValueDelivered.complete();
       }
     }
@@ -137,7 +137,7 @@ final class WatchLatencies {
       return new Measurement(
           (System.nanoTime() - beginNanos) / 1e9,
           latencies.copy(),
-          Math.max(0, written * WATCHERS - latencies.getTotalCount()),
+          Math.max(0, written * watcherCount - latencies.getTotalCount()),
           cpuMicros.getAsLong() - cpuBefore,
           0);
     }

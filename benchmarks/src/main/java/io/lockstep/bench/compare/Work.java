@@ -1,6 +1,7 @@
 package io.lockstep.bench.compare;
 
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,15 @@ public enum Work {
   ETCD_LOCKS("etcd's lock calls 15 s after the start: cycles per second, 64 clients, a lock each"),
   ETCD_ONE_LOCK("etcd's lock calls 15 s after the start: cycles per second, 16 clients, one lock"),
   JAVA_LOCK_1("Java library: median of a lock cycle, 1 thread, ms", Statistic.MEDIAN),
+  JAVA_LOCKS_4("Java library: lock cycles per second, 4 threads, a lock each"),
+  JAVA_LOCKS_16("Java library: lock cycles per second, 16 threads, a lock each"),
   JAVA_LOCKS("Java library: lock cycles per second, 64 threads, a lock each"),
+  JAVA_LOCKS_256("Java library: lock cycles per second, 256 threads, a lock each"),
+  JAVA_CLIENTS("Java library: lock cycles per second, 64 separate clients, a lock each"),
+  JAVA_ONE_LOCK_4("Java library: lock cycles per second, 4 threads, one lock"),
   JAVA_ONE_LOCK("Java library: lock cycles per second, 16 threads, one lock"),
+  JAVA_ONE_LOCK_256("Java library: lock cycles per second, 256 threads, one lock"),
+  JAVA_VIRTUAL("Java library: gets and puts per second, 5,000 virtual threads, one client"),
   PYTHON_LOCK_1("Python library: median of a lock cycle, 1 thread, ms", Statistic.MEDIAN),
   PYTHON_LOCKS("Python library: lock cycles per second, 64 threads, a lock each"),
   PYTHON_ONE_LOCK("Python library: lock cycles per second, 16 threads, one lock"),
@@ -34,6 +42,10 @@ public enum Work {
   BULK_RENEWALS("Lease renewals per second, Lockstep with 50 in a request"),
   WATCHES("p99 of an event for 1,000 watchers, ms", Statistic.MEDIAN_P99),
   EVENTS("Events per second for 1,000 watchers, of 100,000 at most"),
+  FOLLOWER_WATCH(
+      "Median of an event for one watcher at a follower, at 200 puts per second, ms",
+      Statistic.MEDIAN),
+  FOLLOWER_WATCH_P99("p99 of these events, ms", Statistic.MEDIAN_P99, FOLLOWER_WATCH),
   PUT_LARGE("Puts of 64 KiB per second, 64 clients"),
   FRESH("Puts per second, 64 clients, in the first 10 s of a new cluster"),
   FIRST_SECOND(
@@ -76,6 +88,9 @@ public enum Work {
           RESTART,
           MEMBER_RESTART,
           EXPIRY);
+
+  /** The works of the Java libraries. */
+  public static final List<Work> JAVA = List.copyOf(EnumSet.range(JAVA_LOCK_1, JAVA_VIRTUAL));
 
   /** The works that need Python. */
   public static final List<Work> PYTHON = List.of(PYTHON_LOCK_1, PYTHON_LOCKS, PYTHON_ONE_LOCK);

@@ -1,12 +1,9 @@
 package io.lockstep.bench.compare;
 
-import io.lockstep.bench.client.LockLibrary;
 import io.lockstep.bench.cluster.RunningCluster;
-import io.lockstep.bench.load.BlockingWork;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The workloads of one column of the table. Blocks the calling thread. */
@@ -40,17 +37,5 @@ interface Workloads {
         clients.subList(0, 1),
         ignored -> operation.apply(clients.get(count[0]++ % clients.size())),
         disconnect);
-  }
-
-  /** Threads that share the product's Java library, and use {@code locks} different locks. */
-  default Workload library(int threads, int locks) {
-    LockLibrary library = running().cluster.library();
-    return Workload.closedLoop(
-        running(),
-        IntStream.range(0, threads)
-            .mapToObj(i -> library.cycles().of("lock-" + i % locks))
-            .toList(),
-        cycle -> BlockingWork.start(running().vertx.getOrCreateContext(), cycle),
-        library::close);
   }
 }

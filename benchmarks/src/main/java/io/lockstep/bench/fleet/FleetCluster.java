@@ -1,21 +1,20 @@
 package io.lockstep.bench.fleet;
 
+import io.lockstep.bench.cluster.Certificates;
 import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.cluster.EtcdCluster;
 import io.lockstep.bench.cluster.LockstepCluster;
 import io.lockstep.bench.cluster.NodeProcesses;
 import io.lockstep.bench.cluster.ZookeeperCluster;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * A cluster, and the port for the fleet at each member. Ports with TLS demand client certificates,
- * and all products use those of {@link LockstepCluster#withTls}. etcd and ZooKeeper keep their
- * plain ports for the benchmark's probes.
+ * and all products use the same {@link Certificates}. etcd and ZooKeeper keep their plain ports for
+ * the benchmark's probes.
  */
 public record FleetCluster(Cluster cluster, List<Integer> ports, NodeProcesses.Launcher launcher) {
   /** A cluster without TLS. Only Lockstep can have observers. */
@@ -57,28 +56,8 @@ public record FleetCluster(Cluster cluster, List<Integer> ports, NodeProcesses.L
   }
 
   public static FleetCluster of(ZookeeperCluster cluster, Path certificates) {
-    List<Integer> ports = freePorts(cluster);
-    return new FleetCluster(
-        cluster,
-        ports,
-        (node, data) -> {
-          Path files = certificates.resolve(LockstepCluster.id(node));
-          String keyAndCertificate =
-              Files.readString(files.resolve("tls.key"))
-                  + Files.readString(files.resolve("tls.crt"));
-          List<String> settings =
-              List.of(
-                  "secureClientPort=" + ports.get(node),
-                  "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
-                  "ssl.keyStore.location="
-                      + Files.writeString(data.resolve("key.pem"), keyAndCertificate),
-                  "ssl.trustStore.location=" + files.resolve("ca.crt"),
-                  "ssl.trustStore.type=PEM",
-                  "ssl.hostnameVerification=false");
-          List<String> command = cluster.command(node, data);
-          Files.write(Path.of(command.getLast()), settings, StandardOpenOption.APPEND);
-          return command;
-        });
+    Cluster secure = cluster.withTls(new Certificates(certificates));
+    return new FleetCluster(secure, secure.libraryPorts(), secure::command);
   }
 
   public FleetCluster withLowPriority() {

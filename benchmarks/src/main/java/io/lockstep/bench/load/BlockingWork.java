@@ -3,16 +3,17 @@ package io.lockstep.bench.load;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.concurrent.Executor;
 
 /** Work that must not run on the event loop. */
 @FunctionalInterface
 public interface BlockingWork {
   void run() throws Exception;
 
-  /** Runs the work in a virtual thread of its own. The result completes on {@code loop}. */
-  static Future<Void> start(Context loop, BlockingWork work) {
+  /** Runs the work on one of the {@code threads}. The result completes on {@code loop}. */
+  static Future<Void> start(Executor threads, Context loop, BlockingWork work) {
     Promise<Void> done = Promise.promise();
-    Thread.startVirtualThread(() -> {
+    threads.execute(() -> {
       try {
         work.run();
         loop.runOnContext(ignored -> done.tryComplete());

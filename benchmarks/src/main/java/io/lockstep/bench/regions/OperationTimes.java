@@ -1,7 +1,7 @@
 package io.lockstep.bench.regions;
 
 import io.lockstep.bench.client.ClusterClient;
-import io.lockstep.bench.client.LockLibrary;
+import io.lockstep.bench.client.JavaLibrary;
 import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.cluster.RunningCluster.Clients;
 import io.lockstep.bench.load.BlockingWork;
@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -51,22 +53,22 @@ record OperationTimes(RunningCluster running, int node, int handOvers) {
 
   /** Each waiter has its own client, because a library can pass a lock between its threads. */
   private Duration handOverByLibrary(String lock) {
-    List<LockLibrary> libraries = new ArrayList<>();
+    List<JavaLibrary> libraries = new ArrayList<>();
+    List<Integer> port = List.of(running.cluster.clientPort(node));
+    ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+    Function<BlockingWork, Future<Void>> start =
+        work -> BlockingWork.start(threads, running.vertx.getOrCreateContext(), work);
     try {
       while (libraries.size() < HandOvers.WAITERS) {
-        libraries.add(running.cluster.library(List.of(running.cluster.clientPort(node))));
+        libraries.add(running.cluster.library().connect(port, null));
       }
-      return handOver(
-          libraries.stream().map(library -> library.cycles().of(lock)).toList(),
-          cycle -> BlockingWork.start(running.vertx.getOrCreateContext(), cycle));
+      return handOver(libraries.stream().map(library -> library.cycles().of(lock)).toList(), start);
     } finally {
       // The end of a session takes round trips, so the clients close side by side.
-      running.await(() -> Future.join(libraries.stream().map(this::close).toList()));
+      running.await(
+          () -> Future.join(libraries.stream().map(each -> start.apply(each::close)).toList()));
+      threads.shutdown();
     }
-  }
-
-  private Future<Void> close(LockLibrary library) {
-    return BlockingWork.start(running.vertx.getOrCreateContext(), library::close);
   }
 
   private Duration handOverByHttp(String lock) {

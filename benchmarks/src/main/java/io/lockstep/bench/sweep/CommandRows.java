@@ -1,6 +1,7 @@
 package io.lockstep.bench.sweep;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.bench.cluster.Checks;
 import io.lockstep.bench.cluster.Commands;
 import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.cluster.RunningCluster.Clients;

@@ -1,20 +1,18 @@
 package io.lockstep.bench.sweep;
 
+import io.lockstep.bench.cluster.Checks;
 import io.lockstep.bench.cluster.Commands;
 import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.cluster.RunningCluster.Clients;
+import io.lockstep.bench.compare.JavaLibraries;
 import io.lockstep.bench.compare.LibraryProcess;
 import io.lockstep.bench.compare.Workload;
 import io.vertx.core.Future;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * The rows of the client libraries. Each side has a process for each language, which serves all
@@ -77,8 +75,10 @@ final class LibraryRows implements Sweep.Workloads, AutoCloseable {
 
   private LibraryProcess process(Row row, Side side, RunningCluster running) throws IOException {
     String library = row.language();
-    if (side.isPeer()) {
-      library = row.peer == Row.Peer.CURATOR ? "curator" : "bare-" + library;
+    if (side.isPeer() && row.peer == Row.Peer.BARE) {
+      library = "bare-" + library;
+    } else if (library.equals("java")) {
+      library = running.cluster.library().name();
     }
     String name = side.column() + " " + library;
     LibraryProcess process = processes.get(name);
@@ -92,36 +92,10 @@ final class LibraryRows implements Sweep.Workloads, AutoCloseable {
 
   private List<String> program(String language, Side side) throws IOException {
     return switch (language) {
-      case "java" -> java(side);
+      case "java" -> JavaLibraries.program(side.isPeer() ? null : side.home(), null);
       case "node" -> node(side);
       default -> setup.python().program(side.home());
     };
-  }
-
-  /** The classes of the checkout's client come before those of the benchmark's own. */
-  private static List<String> java(Side side) throws IOException {
-    String classes =
-        String.join(
-            File.pathSeparator,
-            jar(side.home().resolve("clients/java/target"), "lockstep-client"),
-            jar(side.home().resolve("parsers/target"), "lockstep-parsers"),
-            System.getProperty("java.class.path"));
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-Dslf4j.internal.verbosity=ERROR",
-        "-cp",
-        classes,
-        JavaLibraries.class.getName());
-  }
-
-  private static String jar(Path folder, String artifact) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files
-          .filter(file -> file.toString().matches(".*/" + artifact + "-[0-9.]+(-SNAPSHOT)?\\.jar"))
-          .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
-          .orElseThrow(() -> new IOException(folder + " has no jar of " + artifact))
-          .toString();
-    }
   }
 
   /** Compiles the checkout's client, without a change in that checkout. */

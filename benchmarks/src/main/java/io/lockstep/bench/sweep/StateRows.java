@@ -1,5 +1,6 @@
 package io.lockstep.bench.sweep;
 
+import io.lockstep.bench.cluster.Checks;
 import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.cluster.Commands;
 import io.lockstep.bench.cluster.EtcdCluster;

@@ -1,41 +1,40 @@
-package io.lockstep.bench.sweep;
+package io.lockstep.bench.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.bench.client.ClusterClient;
 import io.lockstep.bench.client.EtcdClient;
 import io.lockstep.bench.client.HttpCalls;
-import io.lockstep.bench.cluster.RunningCluster;
 
 /** Checks that a work was done, through the API of etcd, which Lockstep also serves. */
-final class Checks {
+public final class Checks {
   /** The prefix of the keys of a fill. */
-  static final String FILLED = "bench/";
+  public static final String FILLED = "bench/";
 
   private static final String AFTER_FILLED = "bench0";
 
   /** The key of {@link ClusterClient#publish}. */
-  static final String PUBLISHED = "bench/watched";
+  public static final String PUBLISHED = "bench/watched";
 
   private Checks() {}
 
-  static void require(String subject, long actual, long expected) {
+  public static void require(String subject, long actual, long expected) {
     if (actual != expected) {
       throw new IllegalStateException(subject + ": " + actual + " instead of " + expected);
     }
   }
 
   /** Throws unless the node has this many keys with the prefix and then a number. */
-  static void requireKeys(RunningCluster running, int node, String prefix, long expected) {
+  public static void requireKeys(RunningCluster running, int node, String prefix, long expected) {
     long keys = count(running, node, prefix + "0", prefix + ":").path("count").asLong();
     require("keys below " + prefix, keys, expected);
   }
 
   /** The number of keys below {@link #FILLED}, with those that other rows have left there. */
-  static long allKeys(RunningCluster running) {
+  public static long allKeys(RunningCluster running) {
     return count(running, 0, FILLED, AFTER_FILLED).path("count").asLong();
   }
 
-  static long revision(RunningCluster running) {
+  public static long revision(RunningCluster running) {
     return count(running, 0, FILLED, AFTER_FILLED).at("/header/revision").asLong();
   }
 
