@@ -7,6 +7,7 @@ import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.codec.MessageCodec;
+import io.lockstep.raft.node.CoalescedTask;
 import io.lockstep.raft.peer.FrameReader.BadFrame;
 import io.lockstep.raft.peer.FrameReader.Frame;
 import io.vertx.core.Context;
@@ -14,7 +15,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,6 @@ final class OutgoingConnection {
   private static final int LARGE_SERVICE_BYTES = 8 << 10;
 
   private final PeerContext local;
-  private final Context loop;
   private final NodeId peer;
   private final NetSocket socket;
   private final FrameReader reader;
@@ -44,7 +43,7 @@ final class OutgoingConnection {
   private final Queue<Outgoing> waiting = new ConcurrentLinkedQueue<>();
   private final Queue<Outgoing> waitingLarge = new ConcurrentLinkedQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
-  private final AtomicBoolean flushScheduled = new AtomicBoolean();
+  private final CoalescedTask nextFlush;
   private int framesInWrite;
   private boolean largeFirst;
 
@@ -77,13 +76,13 @@ final class OutgoingConnection {
       Dialer.Answer.Welcome welcome,
       Runnable onDown) {
     this.local = local;
-    this.loop = loop;
     this.peer = peer;
     this.load = new LinkLoad(peer);
     this.socket = welcome.socket();
     this.reader = welcome.reader();
     this.frames = welcome.writer();
     this.onDown = onDown;
+    this.nextFlush = new CoalescedTask(new ContextLoop(loop), this::flush);
   }
 
   /** Starts reading and pinging. Must be called on the event loop. */
@@ -145,14 +144,11 @@ final class OutgoingConnection {
     boolean large =
         outgoing instanceof Outgoing.Service && outgoing.sizeMax() > LARGE_SERVICE_BYTES;
     (large ? waitingLarge : waiting).add(outgoing);
-    if (flushScheduled.compareAndSet(false, true)) {
-      loop.runOnContext(turn -> flush());
-    }
+    nextFlush.schedule();
     return true;
   }
 
   private void flush() {
-    flushScheduled.set(false);
     int limit = local.options.limits().writeBytesMax();
     while (!down && !full) {
       // Vert.x reports a full socket only after sixteen more writes, so count the bytes here.
@@ -215,7 +211,7 @@ final class OutgoingConnection {
     waitingBytes.addAndGet(-waited);
     if (full && unsentBytes <= local.options.limits().writeBytesMax() / 2) {
       full = false;
-      loop.runOnContext(turn -> flush());
+      nextFlush.schedule();
     }
   }
 
