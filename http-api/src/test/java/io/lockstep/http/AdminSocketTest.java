@@ -62,6 +62,15 @@ class AdminSocketTest {
   }
 
   @Test
+  void callInABatchNeedsNoCertificate() throws Exception {
+    finish(node.http.openAdminSocket(socket));
+    String batch = "{\"calls\":[{\"method\":\"PUT\",\"path\":\"/v1/kv/a\"}]}";
+
+    assertEquals("HTTP/1.1 200 OK", statusLine("POST /v1/batch", batch));
+    assertEquals("HTTP/1.1 200 OK", statusLine("GET /v1/kv/a", ""));
+  }
+
+  @Test
   void dataThatAwaitsItsMigrationGetsNeitherANewerCommandNorARaise() throws Exception {
     NodeId self = new NodeId("n1");
     LevelSupport holding = new LevelSupport(0, /* holdsLevel= */ true);

@@ -2,6 +2,7 @@ package io.lockstep.frontend.batch;
 
 import io.netty.util.AsciiString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ final class HeaderList {
     for (; index >= 0; index = find(name, index + 1)) {
       values.add(value(index).toString());
     }
-    return values;
+    return Collections.unmodifiableList(values);
   }
 
   private int find(CharSequence name, int from) {

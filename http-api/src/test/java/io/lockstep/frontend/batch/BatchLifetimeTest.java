@@ -39,11 +39,11 @@ class BatchLifetimeTest {
 
   private static final ObjectNode STALLED = get("a?min_revision=999999", "Request-Timeout: 60s");
 
-  private static RawHttpClient.Stream begin(HttpTestNode node, List<ObjectNode> calls)
-      throws IOException {
+  private static RawHttpClient.Stream begin(
+      HttpTestNode node, List<ObjectNode> calls, String... headers) throws IOException {
     List<ObjectNode> all = new ArrayList<>(calls);
     all.add(MARKER);
-    RawHttpClient.Stream lines = Calls.stream(node.client(), all);
+    RawHttpClient.Stream lines = Calls.stream(node.client(), all, headers);
     assertEquals("no-such-route", outcome(lines.nextJson()));
     return lines;
   }
@@ -61,6 +61,21 @@ class BatchLifetimeTest {
       }
 
       assertEquals(200, node.client().post("/v1/locks/a:acquire", "{\"wait\":\"20s\"}").status());
+    }
+  }
+
+  @Test
+  void callWithoutATimeoutHasThatOfTheBatch() throws IOException {
+    try (HttpTestNode node = HttpTestNode.lone(OPTIONS)) {
+      node.clock.stop();
+      List<ObjectNode> calls = List.of(STALLED, get("a?min_revision=999999"));
+      try (RawHttpClient.Stream lines = begin(node, calls, "Request-Timeout: 100ms")) {
+        node.clock.advance(1_000);
+
+        JsonNode result = lines.nextJson();
+        assertEquals(1, result.get("index").asInt());
+        assertEquals("revision-not-reached", outcome(result));
+      }
     }
   }
 

@@ -168,9 +168,9 @@ class BatchTest {
             get("slow?min_revision=999999", "Request-Timeout: 100ms"));
 
     try (RawHttpClient.Stream lines = Calls.stream(http, calls)) {
-      assertEquals(
-          Set.of("201", "revision-not-reached"),
-          Set.of(outcome(lines.nextJson()), outcome(lines.nextJson())));
+      String first = outcome(lines.nextJson());
+      String second = outcome(lines.nextJson());
+      assertEquals(Set.of("201", "revision-not-reached"), Set.of(first, second));
       send(http, several(20, i -> put("progress/" + i, "v")));
 
       JsonNode last = lines.nextJson();
@@ -178,22 +178,6 @@ class BatchTest {
       assertEquals("v", last.at("/json/value").asText());
       assertThrows(EOFException.class, lines::next);
     }
-  }
-
-  @Test
-  void callWithoutATimeoutHasThatOfTheBatch() throws IOException {
-    JsonNode result;
-    try (RawHttpClient.Connection connection = http.connect()) {
-      byte[] batch = batchOf(List.of(put("timeout", "v"))).getBytes(UTF_8);
-      Runnable resume = NODE.node().pauseApplying();
-      try {
-        connection.send("POST", Batch.PATH, batch, "Request-Timeout: 100ms");
-        result = resultsOf(connection.answer(false)).getFirst();
-      } finally {
-        resume.run();
-      }
-    }
-    assertEquals("outcome-unknown", outcome(result));
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Writes batches, and reads their results. */
 final class Calls {
@@ -59,10 +60,10 @@ final class Calls {
   }
 
   /** Sends a batch, and returns its response when that has become a stream of lines. */
-  static RawHttpClient.Stream stream(RawHttpClient http, List<ObjectNode> calls)
+  static RawHttpClient.Stream stream(RawHttpClient http, List<ObjectNode> calls, String... headers)
       throws IOException {
-    return new RawHttpClient.Stream(
-        http.connect(), "POST", Batch.PATH, batchOf(calls), new String[] {IN_LINES});
+    String[] all = Stream.concat(Stream.of(IN_LINES), Stream.of(headers)).toArray(String[]::new);
+    return new RawHttpClient.Stream(http.connect(), "POST", Batch.PATH, batchOf(calls), all);
   }
 
   static List<JsonNode> resultsOf(Response response) throws IOException {
