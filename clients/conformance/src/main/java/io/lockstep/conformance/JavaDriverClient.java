@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Grant;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
@@ -247,9 +249,11 @@ final class JavaDriverClient {
     new JavaDriverShards(this, command, workFinished).runWorker();
   }
 
+  /** Each write needs a connection, so it must not be a call that the client puts into a batch. */
   private void putMany(String key, int count) {
+    String path = "/v1/kv/" + ApiRequest.escape(key);
     IntStream.range(0, count)
-        .mapToObj(i -> lockstep.kv().putAsync(key, Integer.toString(i)))
+        .mapToObj(i -> lockstep.http().callAsync(ApiRequest.put(path).body(Json.of(i))))
         .toList()
         .forEach(CompletableFuture::join);
   }

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -19,10 +18,7 @@ public final class Api implements AutoCloseable {
   final Threads threads;
   final Sockets sockets;
   final ConnectionPool connections;
-
-  /** Limits the open requests that are {@link Request#ofWait}. */
-  final Semaphore shortRequestsOfWaits = new Semaphore(64, true);
-
+  final Batches batches = new Batches(this);
   final LongPolls grantPolls = new LongPolls(this, 256, 64);
   final LongPolls latchPolls = new LongPolls(this, 128, 0);
   final IdempotencyKeys keys = new IdempotencyKeys();
@@ -115,6 +111,13 @@ public final class Api implements AutoCloseable {
   /** Retries until the headers of a successful response arrive. The caller closes the stream. */
   public ResponseStream open(Request request) throws InterruptedException {
     return new Call(this, request).stream();
+  }
+
+  /** Returns the route that a request tries first. */
+  Route routeFor(Request request) {
+    boolean isRenewal = request.purpose == Sockets.Purpose.RENEWAL;
+    Route usual = isRenewal ? routes.forRenewal() : routes.current();
+    return request.needsLeader() ? leader.orElse(usual) : usual;
   }
 
   /** Leaves the node of a response, unless another call has left it already. */

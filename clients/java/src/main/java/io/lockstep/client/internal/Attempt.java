@@ -5,8 +5,9 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** Sends a request once over one route: look-up, connection, request and the response's headers. */
+/** Sends a request once over one route, alone or in a batch, and waits for the response's head. */
 final class Attempt {
   /** The range of {@code Request-Timeout}. */
   private static final long LIMIT_MIN = Duration.ofMillis(100).toNanos();
@@ -23,13 +24,15 @@ final class Attempt {
   private final long share;
   private final LongSupplier timeLeft;
   private final Clock clock;
+  private final ConnectionSlots.@Nullable Slot slot;
   private Route route;
+  private boolean mayBatch;
   private boolean sent;
   private long sentAt;
 
   /** Prepares an attempt whose limits are in real time. */
   Attempt(Api api, Route route, long share, LongSupplier timeLeft) {
-    this(api, route, share, timeLeft, Deadline.REAL_TIME);
+    this(api, route, share, timeLeft, Deadline.REAL_TIME, null);
   }
 
   /**
@@ -38,13 +41,26 @@ final class Attempt {
    * @param share the time to get a connection, and again the time for the request, in nanoseconds
    * @param timeLeft the remaining time of the call, which limits both
    * @param clock measures the share; see {@link Deadline}
+   * @param slot what the request needs for a connection of its own, or null if it needs nothing
    */
-  Attempt(Api api, Route route, long share, LongSupplier timeLeft, Clock clock) {
+  Attempt(
+      Api api,
+      Route route,
+      long share,
+      LongSupplier timeLeft,
+      Clock clock,
+      ConnectionSlots.@Nullable Slot slot) {
     this.api = api;
     this.route = route;
     this.share = Math.max(LIMIT_MIN, Math.min(share, LIMIT_MAX));
     this.timeLeft = timeLeft;
     this.clock = clock;
+    this.slot = slot;
+  }
+
+  /** Lets this attempt share a request with other calls. */
+  void allowBatch() {
+    mayBatch = true;
   }
 
   /** Returns the route, with its address once that is known. */
@@ -64,8 +80,7 @@ final class Attempt {
 
   ResponseStream send(Request request, Map<String, String> headers, Credentials.Used credentials)
       throws IOException, InterruptedException {
-    return exchange(
-        connect(credentials, request.purpose), request, request.target(), headers, credentials);
+    return send(request, request.target(), headers, credentials);
   }
 
   /** Sends a request that only a node of this cluster may apply. */
@@ -74,7 +89,7 @@ final class Attempt {
       throws IOException, InterruptedException {
     String target = request.target();
     target += (target.contains("?") ? "&" : "?") + "cluster=" + cluster;
-    return exchange(connect(credentials, request.purpose), request, target, headers, credentials);
+    return send(request, target, headers, credentials);
   }
 
   /** Notes that the node has applied nothing, so the request counts as not sent. */
@@ -82,7 +97,64 @@ final class Attempt {
     sent = false;
   }
 
-  private ResponseStream exchange(
+  private ResponseStream send(
+      Request request, String target, Map<String, String> headers, Credentials.Used credentials)
+      throws IOException, InterruptedException {
+    Batches.Kind kind = batchKind(request, credentials);
+    try (Batches.UnderWay alone = kind == null ? null : api.batches.tryAlone(kind)) {
+      ResponseStream result =
+          kind == null || alone != null ? null : sendInBatch(kind, request, target, headers);
+      if (result != null) {
+        return result;
+      }
+      takeSlot(request);
+      Connection connection = connect(credentials, request.purpose);
+      return exchange(connection, request, target, headers, credentials);
+    }
+  }
+
+  /** Returns null if no batch may carry the request. */
+  private Batches.@Nullable Kind batchKind(Request request, Credentials.Used credentials) {
+    // The calls of a batch time out together, so a call without its whole share goes alone.
+    if (!mayBatch || timeLeft.getAsLong() < share - RESPONSE_MARGIN / 2) {
+      return null;
+    }
+    route = route.updated();
+    Batches.Kind kind =
+        new Batches.Kind(route, credentials, request.purpose, request.needsLeader(), share);
+    return route.address() != null && api.batches.mayCarry(request, kind) ? kind : null;
+  }
+
+  /** Returns null if no node has run the request, so that it must go alone. */
+  private @Nullable ResponseStream sendInBatch(
+      Batches.Kind kind, Request request, String target, Map<String, String> headers)
+      throws IOException, InterruptedException {
+    Deadline end = begin(request, headers, timeLeft.getAsLong());
+    BatchedCall call = new BatchedCall(request, target, headers, end, timeLeft);
+    api.batches.enqueue(kind, call);
+    try {
+      return call.await(api.settings().clock());
+    } finally {
+      sent = call.mayHaveRun();
+    }
+  }
+
+  private void takeSlot(Request request) throws ConnectionSlots.NoneFree, InterruptedException {
+    if (slot == null) {
+      return;
+    }
+    if (slot.take(timeLeft)) {
+      route = api.routeFor(request); // Other calls may have left a silent node meanwhile.
+    }
+    // Reads and writes at two nodes would otherwise close each other's connections all the time.
+    Route leader = api.leader.orElse(route);
+    if (!leader.equals(route) && api.connections.mustCloseOneFor(route.updated())) {
+      route = leader;
+    }
+  }
+
+  /** Sends the request over a connection from {@link #connect}. */
+  ResponseStream exchange(
       Connection connection,
       Request request,
       String target,
@@ -94,14 +166,10 @@ final class Attempt {
       api.connections.giveBack(connection);
       throw new SocketTimeoutException("timed out");
     }
-    long limit = Math.max(LIMIT_MIN, Math.min(share, left));
-    headers.put("Request-Timeout", limit / 1_000_000 + "ms");
     if (credentials.token() != null) {
       headers.put("Authorization", "Bearer " + credentials.token());
     }
-    long withWait = Math.min(request.wait.toNanos() + limit, Math.max(limit, left));
-    connection.closeAt(Deadline.after(withWait + RESPONSE_MARGIN, clock));
-    sentAt = api.settings().clock().nanos();
+    connection.closeAt(begin(request, headers, left));
     sent = true;
     try {
       return new ResponseStream(api, connection, connection.send(request, target, headers));
@@ -110,7 +178,17 @@ final class Attempt {
     }
   }
 
-  private Connection connect(Credentials.Used credentials, Sockets.Purpose purpose)
+  /** Gives the request its time limit, and returns the end of the wait for its response. */
+  private Deadline begin(Request request, Map<String, String> headers, long left) {
+    long limit = Math.max(LIMIT_MIN, Math.min(share, left));
+    headers.put("Request-Timeout", limit / 1_000_000 + "ms");
+    long withWait = Math.min(request.wait.toNanos() + limit, Math.max(limit, left));
+    sentAt = api.settings().clock().nanos();
+    return Deadline.after(withWait + RESPONSE_MARGIN, clock);
+  }
+
+  /** Returns an idle or a new connection. */
+  Connection connect(Credentials.Used credentials, Sockets.Purpose purpose)
       throws IOException, InterruptedException {
     Deadline readyBy = Deadline.after(Math.min(share, timeLeft.getAsLong()), clock);
     api.routes.lookUpOnce();

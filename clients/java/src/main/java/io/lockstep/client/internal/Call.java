@@ -3,6 +3,7 @@ package io.lockstep.client.internal;
 import io.lockstep.client.ApiRequest.Retry;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import io.lockstep.client.internal.ConnectionSlots.Priority;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -84,7 +85,13 @@ final class Call {
   /** Whether an interrupt ends the call. Set before the call starts. */
   private boolean interruptible = true;
 
-  /** Whether the latest attempt failed because this process could not open a socket. */
+  /**
+   * Null for a renewal, a wait or a stream. The call keeps its slot through a failover, so that the
+   * next call in the queue starts at the node that works.
+   */
+  private ConnectionSlots.@Nullable Slot slot;
+
+  /** Whether the latest attempt failed because the client had no socket or no slot for it. */
   private boolean lacksSocket;
 
   /** Never becomes false again. The present attempt may still finish. */
@@ -106,9 +113,7 @@ final class Call {
     long extensionMax = request.purpose == Sockets.Purpose.RENEWAL ? 0 : KEYED_MAX - total;
     this.extension = new TimeoutExtension(settings.resources(), extensionMax);
     this.headers = new LinkedHashMap<>(request.headers);
-    if (api.mover.isMovable()) {
-      headers.put("Lockstep-Movable", "true");
-    }
+    api.mover.announce(headers);
     this.route = api.routes.current();
     this.waitEnd = clock.nanos() + request.wait.toNanos();
     this.patient = !request.wait.isZero() || !request.outageMax.isZero();
@@ -142,6 +147,10 @@ final class Call {
 
   Response response() throws InterruptedException {
     extension.watchThread();
+    if (request.isShort() && request.purpose != Sockets.Purpose.RENEWAL) {
+      boolean isCall = request.purpose == Sockets.Purpose.CALL;
+      slot = api.connections.slots.claim(isCall ? Priority.CALL : Priority.RELEASE);
+    }
     if (request.retry != Retry.KEYED) {
       return run(this::readSuccess);
     }
@@ -220,6 +229,7 @@ final class Call {
           : "a failure denies no attempt that may be applied: " + e;
       throw e;
     } finally {
+      freeSlot();
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
@@ -232,8 +242,7 @@ final class Call {
 
   private <T> T attemptUntilTimeout(Reader<T> reader) throws InterruptedException {
     boolean isRenewal = request.purpose == Sockets.Purpose.RENEWAL;
-    Route usual = isRenewal ? api.routes.forRenewal() : api.routes.current();
-    route = request.needsLeader() ? api.leader.orElse(usual) : usual;
+    route = api.routeFor(request);
     for (int round = 1; ; round++) {
       for (int attempts = 0; attempts < api.routes.count(); attempts++) {
         T result = callRoute(reader);
@@ -291,10 +300,6 @@ final class Call {
   private <T> @Nullable T callRoute(Reader<T> reader) throws InterruptedException {
     while (true) {
       Credentials.Used used = prepare();
-      if (request.ofWait
-          && !api.shortRequestsOfWaits.tryAcquire(timeLeft(), TimeUnit.NANOSECONDS)) {
-        throw failure();
-      }
       try {
         return attempt(used, reader);
       } catch (LockstepException problem) {
@@ -302,7 +307,7 @@ final class Call {
           throw outcome() == Outcome.UNKNOWN ? Failures.withOutcome(problem, outcome()) : problem;
         }
         maybeApplied |= problem.outcome() == Outcome.UNKNOWN;
-        if (problem.status() == 401 && mayRepeat() && authentication.replaceRefused(patient)) {
+        if (problem.status() == 401 && mayRepeat() && replaceCredentials()) {
           continue;
         } else if (!isTemporary(problem)) {
           throw refusal(problem);
@@ -319,12 +324,20 @@ final class Call {
     }
   }
 
+  private boolean replaceCredentials() throws InterruptedException {
+    freeSlot();
+    return authentication.replaceRefused(patient);
+  }
+
   /** Returns null if no complete response arrived, and throws the problem of an error response. */
   private <T> @Nullable T attempt(Credentials.Used used, Reader<T> reader)
       throws InterruptedException {
     assert mayRepeat() : "a request that may be applied is not repeated without a key";
-    Attempt attempt =
-        new Attempt(api, route, share, this::timeLeft, () -> System.nanoTime() - extension.nanos());
+    Clock unextended = () -> System.nanoTime() - extension.nanos();
+    Attempt attempt = new Attempt(api, route, share, this::timeLeft, unextended, slot);
+    if (request.batchable && !retrying) {
+      attempt.allowBatch(); // A retry goes alone, because the batch may be what fails.
+    }
     long began = System.nanoTime();
     int moves = api.mover.moves();
     lacksSocket = false;
@@ -347,6 +360,9 @@ final class Call {
       }
       api.mover.observe(stream);
       return result;
+    } catch (ConnectionSlots.NoneFree e) {
+      lacksSocket = true;
+      return null;
     } catch (IOException e) {
       maybeApplied |= attempt.wasSent();
       lacksSocket = e instanceof Sockets.Exhausted;
@@ -365,9 +381,6 @@ final class Call {
       throw e;
     } finally {
       route = attempt.route();
-      if (request.ofWait) {
-        api.shortRequestsOfWaits.release();
-      }
     }
   }
 
@@ -413,7 +426,14 @@ final class Call {
     pause(pause);
   }
 
+  private void freeSlot() {
+    if (slot != null) {
+      slot.close();
+    }
+  }
+
   private void pause(long nanos) throws InterruptedException {
+    freeSlot();
     if (request.afterClose) {
       TimeUnit.NANOSECONDS.sleep(nanos);
     } else {

@@ -49,7 +49,7 @@ final class ClusterGuard {
         return requireCurrent(attempt, attempt.send(request, headers, credentials), credentials);
       }
       ResponseStream response = attempt.sendTo(demanded, request, headers, credentials);
-      if (!isMismatch(response)) {
+      if (!response.isProblem(410, "cluster-mismatch")) {
         return requireCurrent(attempt, response, credentials);
       }
       attempt.markRefused();
@@ -58,14 +58,6 @@ final class ClusterGuard {
         throw new Replaced(); // The refusal does not name the cluster of this node.
       }
     }
-  }
-
-  private static boolean isMismatch(ResponseStream response)
-      throws IOException, InterruptedException {
-    return response.status() == 410
-        && "cluster-mismatch"
-            .equals(
-                new Response(response, response.peekAll(), 0).objectOrEmpty().get("code").asText());
   }
 
   private ResponseStream requireCurrent(

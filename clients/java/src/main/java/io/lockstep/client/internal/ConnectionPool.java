@@ -17,9 +17,9 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of a client. Their number has no limit, so a renewal never waits for one. While
- * the client has a lease, the pool reserves the newest idle connection of each route for renewals
- * and releases.
+ * The connections of a client. Only short requests need one of the {@link #slots}, so a renewal
+ * never waits for a connection. While the client has a lease, the pool reserves the newest idle
+ * connection of each route for renewals and releases.
  *
  * <p>While any connection is open, a thread closes those that have passed their deadline: a
  * socket's own timeout would cover neither a write nor a response that arrives byte by byte.
@@ -30,6 +30,7 @@ final class ConnectionPool {
 
   private static final long CHECK_INTERVAL_MAX = Duration.ofMillis(100).toNanos();
 
+  final ConnectionSlots slots = new ConnectionSlots();
   private final Set<Connection> open = ConcurrentHashMap.newKeySet();
 
   /** The connection that was used last comes first. */
@@ -68,6 +69,7 @@ final class ConnectionPool {
     if (reused != null) {
       return reused;
     }
+    closeSurplus(route);
     Connection connection;
     try {
       connection = new Connection(route, tls, openSocket(purpose), sockets);
@@ -91,6 +93,30 @@ final class ConnectionPool {
       return connection;
     } catch (IOException e) {
       throw connection.failed(e);
+    }
+  }
+
+  /** Returns whether a call at this route would replace an idle connection to another node. */
+  boolean mustCloseOneFor(Route route) {
+    return surplus() > 0
+        && idle.stream().filter(each -> each.route.equals(route)).count() <= (hasLeases ? 1 : 0);
+  }
+
+  private int surplus() {
+    return slots.used() + idle.size() - ConnectionSlots.CALLS_MAX;
+  }
+
+  /** Makes room for a new connection, so that the limit holds for all nodes together. */
+  private void closeSurplus(Route wanted) {
+    int surplus = surplus();
+    Set<Route> seen = new HashSet<>();
+    for (Iterator<Connection> all = idle.iterator(); surplus > 0 && all.hasNext(); ) {
+      Connection connection = all.next();
+      boolean reserved = seen.add(connection.route) && hasLeases;
+      if (!reserved && !connection.route.equals(wanted)) {
+        closeIfIdle(connection);
+        surplus--;
+      }
     }
   }
 

@@ -19,7 +19,7 @@ final class ForeignResponse extends ProtocolException {
 
   /** Returns a successful response, unless it is foreign. */
   static Response requireSuccess(Response response) throws ForeignResponse {
-    if (isEncoded(response.head) || !isMarked(response.head)) {
+    if (!isOfNode(response.head)) {
       throw new ForeignResponse(response);
     }
     return response;
@@ -38,7 +38,7 @@ final class ForeignResponse extends ProtocolException {
 
   /** Closes a successful response whose body has not been read, if it is foreign. */
   static void requireStream(ResponseStream stream, long sentAt) throws ForeignResponse {
-    if (isEncoded(stream) || !isMarked(stream)) {
+    if (!isOfNode(stream)) {
       stream.close();
       throw new ForeignResponse(new Response(stream, new byte[0], sentAt));
     }
@@ -61,9 +61,12 @@ final class ForeignResponse extends ProtocolException {
 
   /** A node's 503 for {@code /readyz} is its only error without a code. */
   static boolean isNotReady(Response response) {
-    return isMarked(response.head)
-        && !isEncoded(response.head)
-        && !response.objectOrEmpty().get("code").isText();
+    return isOfNode(response.head) && !response.objectOrEmpty().get("code").isText();
+  }
+
+  /** Returns whether a node has sent this response, and no proxy has compressed it. */
+  static boolean isOfNode(ResponseStream head) {
+    return isMarked(head) && !isEncoded(head);
   }
 
   private static boolean isMarked(ResponseStream head) {

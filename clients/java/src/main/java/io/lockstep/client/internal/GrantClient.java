@@ -86,12 +86,10 @@ final class GrantClient {
 
   private Request prepareImmediate(GrantRequest request, Duration outageMax) {
     leases.reserve();
-    Request immediate =
-        request
-            .immediate()
-            .outlastsOutage(outageMax)
-            .undoIfUnknown(request.subject(), late -> request.granted(late.json()).release());
-    return outageMax.isZero() ? immediate : immediate.ofWait();
+    return request
+        .immediate()
+        .outlastsOutage(outageMax)
+        .undoIfUnknown(request.subject(), late -> request.granted(late.json()).release());
   }
 
   Acquired acquireNow(GrantRequest request, Duration outageMax) {
@@ -129,7 +127,7 @@ final class GrantClient {
           throw Waiter.stayedBusy(request);
         }
         // The grant may be free for all, as a shared lock is, or the cluster may be unreachable.
-        return hold(request, api.call(prepareImmediate(request, Duration.ZERO).ofWait()));
+        return hold(request, api.call(prepareImmediate(request, Duration.ZERO)));
       }
       Waiter waiter = new Waiter(this, request, turn, end);
       Acquired acquired = waiter.awaitWithIdleLease();

@@ -52,7 +52,7 @@ record GrantId(Kind kind, List<String> names, long token, String lease) {
 
   Request release() {
     return switch (kind) {
-      case LOCK, SEMAPHORE -> byLease("release");
+      case LOCK, SEMAPHORE -> byLease("release").batchable();
       case ELECTION -> byLease("resign");
       case ONCE, SHARD -> LeaseClient.deletion(lease);
     };

@@ -63,7 +63,10 @@ record GrantRequest(
 
   /** Asks for the grant and a new lease, without waiting. */
   Request immediate() {
-    return intent.addToImmediate(post(Json.of(fields).put("ttl", ttl)));
+    Request request = intent.addToImmediate(post(Json.of(fields).put("ttl", ttl)));
+    return names.size() == 1 && (kind == Kind.LOCK || kind == Kind.SEMAPHORE)
+        ? request.batchable()
+        : request;
   }
 
   /**

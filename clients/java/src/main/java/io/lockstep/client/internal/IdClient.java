@@ -22,7 +22,8 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
     Request request =
         Request.post("/v1/ids/" + Request.escape(sequence) + ":next")
             .query("count", count)
-            .retry(ApiRequest.Retry.REPEATABLE);
+            .retry(ApiRequest.Retry.REPEATABLE)
+            .batchable();
     Json json = api.call(request).json();
     return new Range(Long.parseLong(json.text("first")), Long.parseLong(json.text("last")));
   }

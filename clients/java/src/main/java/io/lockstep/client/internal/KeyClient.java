@@ -223,7 +223,7 @@ final class KeyClient implements KeyValues {
 
   private Operation<Optional<KeyValue>> getOperation(Bytes key) {
     return new Operation<>(
-        consistency.addTo(KeyJson.request(Request::get, KEYS, key)),
+        consistency.addTo(KeyJson.request(Request::get, KEYS, key).batchable()),
         NOT_FOUND,
         response ->
             isSuccess(response)
@@ -232,13 +232,13 @@ final class KeyClient implements KeyValues {
   }
 
   private Operation<Long> putOperation(Bytes key, Bytes value, PutOption[] options) {
-    Request request = KeyJson.request(Request::put, KEYS, key).body(value.toArray());
+    Request request = KeyJson.request(Request::put, KEYS, key).body(value.toArray()).batchable();
     return new Operation<>(
         guarded(request, options), response -> response.json().number("revision"));
   }
 
   private Operation<Boolean> deleteOperation(Bytes key, Condition[] conditions) {
-    Request request = KeyJson.request(Request::delete, KEYS, key);
+    Request request = KeyJson.request(Request::delete, KEYS, key).batchable();
     return new Operation<>(guarded(request, conditions), NOT_FOUND, KeyClient::isSuccess);
   }
 
@@ -255,7 +255,7 @@ final class KeyClient implements KeyValues {
 
   private Request addition(String key, Json body, Condition[] conditions) {
     Request request = Request.post("/v1/counters/" + Request.escape(key) + ":add").body(body);
-    return guarded(request, conditions);
+    return guarded(request.batchable(), conditions);
   }
 
   private static long sum(Response response) {

@@ -119,6 +119,7 @@ public final class LeaseClient implements Leases {
   static Request creation(Json body) {
     return Request.post("/v1/leases")
         .body(body)
+        .batchable()
         .undoIfUnknown("A new lease", late -> deletion(late.json().text("id")));
   }
 
@@ -128,7 +129,9 @@ public final class LeaseClient implements Leases {
   }
 
   static Request deletion(String lease) {
-    return Request.delete("/v1/leases/" + Request.escape(lease)).retry(ApiRequest.Retry.REPEATABLE);
+    return Request.delete("/v1/leases/" + Request.escape(lease))
+        .retry(ApiRequest.Retry.REPEATABLE)
+        .batchable();
   }
 
   /** Returns whether the error says that a lease, grant or position in a queue has ended. */

@@ -13,7 +13,7 @@ import java.util.function.Function;
  * further slots, so that long waits do not slow a lock that changes hands often.
  */
 final class LongPolls {
-  private static final Duration SHORT = Duration.ofMillis(1);
+  static final Duration SHORT = Duration.ofMillis(1);
   private static final long PAUSE_MAX = Duration.ofSeconds(5).toNanos();
 
   private final Api api;
@@ -41,7 +41,7 @@ final class LongPolls {
     if (!slots.tryAcquire(0, TimeUnit.NANOSECONDS)) {
       used = isNew ? slotsOfNewWaits : slots;
       if (!used.tryAcquire(first ? 0 : Math.min(wait.toNanos(), PAUSE_MAX), TimeUnit.NANOSECONDS)) {
-        return api.callInterruptibly(request.apply(SHORT).ofWait());
+        return api.callInterruptibly(request.apply(SHORT));
       }
       rest = Collections.max(List.of(SHORT, wait.minusNanos(System.nanoTime() - start)));
     }

@@ -3,6 +3,7 @@ package io.lockstep.client.internal;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * node has responded.
  */
 final class Mover {
+  static final String MOVABLE = "Lockstep-Movable";
   private static final long PAUSE = Duration.ofMinutes(1).toNanos();
 
   /** The endpoints may not include the named nodes. */
@@ -26,6 +28,13 @@ final class Mover {
     this.api = api;
     this.clock = api.settings().clock();
     this.allowedAt = new AtomicLong(clock.nanos());
+  }
+
+  /** Adds the header that lets a node ask the client to move, if the client would. */
+  void announce(Map<String, String> headers) {
+    if (isMovable()) {
+      headers.put(MOVABLE, "true");
+    }
   }
 
   boolean isMovable() {

@@ -43,7 +43,7 @@ public final class Request implements ApiRequest {
   @Nullable Undo undo;
   Sockets.Purpose purpose = Sockets.Purpose.CALL;
   boolean afterClose;
-  boolean ofWait;
+  boolean batchable;
   private boolean logged;
 
   private Request(String method, String path, Retry retry) {
@@ -216,10 +216,24 @@ public final class Request implements ApiRequest {
     return this;
   }
 
-  /** Marks a short request of a wait. The client has only a few of them open at a time. */
-  Request ofWait() {
-    this.ofWait = true;
+  /** Lets the request travel in a batch. Its route must be one that a batch carries. */
+  Request batchable() {
+    this.batchable = true;
     return this;
+  }
+
+  /** Returns whether the node responds without a wait that is worth a connection of its own. */
+  boolean isShort() {
+    return wait.compareTo(LongPolls.SHORT) <= 0;
+  }
+
+  /** Returns the length of the target, the headers and the body. */
+  int size() {
+    int size = target.length() + body.length;
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      size += header.getKey().length() + header.getValue().length();
+    }
+    return size;
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.hc.core5.http.ClassicHttpResponse;
@@ -18,10 +19,24 @@ import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;
 import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.jspecify.annotations.Nullable;
 
-/** A response whose body is still arriving. One thread reads it, and any thread may close it. */
+/**
+ * A response whose body may still be arriving. One thread reads it, and any thread may close it.
+ * The result of a call in a batch is whole, and has no connection.
+ */
 public final class ResponseStream implements ApiStream {
   private static final int BODY_BYTES_MAX = 64 << 20;
   private static final int BUFFER_BYTES = 32 << 10;
+
+  @FunctionalInterface
+  interface LineReader {
+    void read(byte[] line) throws IOException, InterruptedException;
+  }
+
+  @FunctionalInterface
+  private interface Source {
+    /** Returns false at the end of the body. Otherwise the buffer has unread bytes. */
+    boolean fill() throws IOException, InterruptedException;
+  }
 
   final Route route;
 
@@ -30,8 +45,9 @@ public final class ResponseStream implements ApiStream {
 
   private final ConnectionPool pool;
   private final KnownCluster cluster;
-  private final Connection connection;
+  private final @Nullable Connection connection;
   private final ClassicHttpResponse response;
+  private final BatchJson.@Nullable Result result;
   private final InputStream body;
 
   /** Whether this response has given up its connection, which may then serve another call. */
@@ -48,18 +64,47 @@ public final class ResponseStream implements ApiStream {
     this.cluster = api.cluster;
     this.connection = connection;
     this.response = response;
+    this.result = null;
     this.clusterId = header("Lockstep-Cluster").orElse("");
     this.body = entity == null ? InputStream.nullInputStream() : entity.getContent();
   }
 
+  private ResponseStream(ResponseStream batch, BatchJson.Result result) {
+    this.route = batch.route;
+    this.pool = batch.pool;
+    this.cluster = batch.cluster;
+    this.connection = null;
+    this.response = batch.response;
+    this.result = result;
+    this.clusterId = batch.clusterId;
+    this.body = InputStream.nullInputStream();
+    this.wholeBody = result.body();
+    this.detached.set(true);
+  }
+
+  /** Returns the response to one call of this batch. */
+  ResponseStream resultOfCall(BatchJson.Result own) {
+    return new ResponseStream(this, own);
+  }
+
   /** Returns the HTTP status. */
   public int status() {
-    return response.getCode();
+    return result == null ? response.getCode() : result.status();
   }
 
   @Override
   public Optional<String> header(String name) {
-    return Optional.ofNullable(response.getFirstHeader(name)).map(Header::getValue);
+    Header found = result == null ? null : result.headers().getFirstHeader(name);
+    if (found == null && (result == null || !describesBody(name))) {
+      found = response.getFirstHeader(name);
+    }
+    return Optional.ofNullable(found).map(Header::getValue);
+  }
+
+  private static boolean describesBody(String header) {
+    String prefix = "Content-";
+    return header.regionMatches(true, 0, prefix, 0, prefix.length())
+        || header.equalsIgnoreCase("Transfer-Encoding");
   }
 
   @Override
@@ -85,12 +130,29 @@ public final class ResponseStream implements ApiStream {
   /** Reads a line, and runs {@code beforeWait} each time that it needs more from the connection. */
   byte @Nullable [] readLine(Duration silence, Runnable beforeWait)
       throws IOException, InterruptedException {
-    ByteArrayOutputStream begun = null;
-    while (true) {
+    return readLine(() -> {
       if (!unread.hasRemaining()) {
         beforeWait.run();
       }
-      if (!fill(silence)) {
+      return fill(silence);
+    });
+  }
+
+  /** Reads all lines as they arrive, within the deadline of the attempt. */
+  void forEachLine(LineReader reader) throws IOException, InterruptedException {
+    long length = contentLength();
+    unread = ByteBuffer.allocate(length > 0 && length < BUFFER_BYTES ? (int) length : BUFFER_BYTES);
+    unread.limit(0);
+    Source source = () -> receive(null);
+    for (byte[] line = readLine(source); line != null; line = readLine(source)) {
+      reader.read(line);
+    }
+  }
+
+  private byte @Nullable [] readLine(Source source) throws IOException, InterruptedException {
+    ByteArrayOutputStream begun = null;
+    while (true) {
+      if (!source.fill()) {
         return null;
       }
       byte[] bytes = unread.array();
@@ -124,7 +186,7 @@ public final class ResponseStream implements ApiStream {
     if (wholeBody != null) {
       return wholeBody;
     }
-    long length = response.getEntity() == null ? 0 : response.getEntity().getContentLength();
+    long length = contentLength();
     try {
       byte[] bytes =
           body.readNBytes(length < 0 || length > BODY_BYTES_MAX ? BODY_BYTES_MAX : (int) length);
@@ -134,13 +196,27 @@ public final class ResponseStream implements ApiStream {
       wholeBody = bytes;
       return bytes;
     } catch (IOException e) {
-      throw connection.failed(e);
+      throw connection().failed(e);
     }
+  }
+
+  /** Returns whether this is the problem with this status and code. It keeps the connection. */
+  boolean isProblem(int status, String code) throws IOException, InterruptedException {
+    return status() == status
+        && code.equals(new Response(this, peekAll(), 0).objectOrEmpty().get("code").asText());
+  }
+
+  private long contentLength() {
+    return response.getEntity() == null ? 0 : response.getEntity().getContentLength();
+  }
+
+  private Connection connection() {
+    return Objects.requireNonNull(connection, "the result of a batch has no connection");
   }
 
   /** Lets the body last for any time. Each read then has its own limit on silence. */
   ResponseStream withoutDeadline() {
-    connection.clearDeadline();
+    connection().clearDeadline();
     unread = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
     return this;
   }
@@ -155,24 +231,26 @@ public final class ResponseStream implements ApiStream {
     return filled;
   }
 
-  private boolean receive(Duration silence) throws IOException, InterruptedException {
+  private boolean receive(@Nullable Duration silence) throws IOException, InterruptedException {
     if (unread.hasRemaining() || complete) {
       return unread.hasRemaining();
     }
     try {
-      connection.limitSilence(
-          silence.compareTo(Duration.ZERO) > 0 ? silence : Duration.ofMillis(1));
+      if (silence != null) {
+        connection()
+            .limitSilence(silence.compareTo(Duration.ZERO) > 0 ? silence : Duration.ofMillis(1));
+      }
       int count = body.read(unread.array());
       unread.clear().limit(Math.max(count, 0));
       if (count < 0) {
-        connection.limitSilence(Duration.ZERO);
+        connection().limitSilence(Duration.ZERO);
         finish();
       }
       return count > 0;
     } catch (SocketTimeoutException e) {
       throw e;
     } catch (IOException e) {
-      throw connection.failed(e);
+      throw connection().failed(e);
     }
   }
 
@@ -182,10 +260,10 @@ public final class ResponseStream implements ApiStream {
 
   private void finish() {
     complete = true;
-    if (!keepsAlive()) {
+    if (detached.get() || !keepsAlive()) {
       close();
     } else if (detached.compareAndSet(false, true)) {
-      pool.giveBack(connection);
+      pool.giveBack(connection());
     }
   }
 
@@ -193,7 +271,7 @@ public final class ResponseStream implements ApiStream {
   @Override
   public void close() {
     if (detached.compareAndSet(false, true)) {
-      connection.close();
+      connection().close();
     }
   }
 }

@@ -188,7 +188,7 @@ final class Waiter {
 
   private Position grantLease() throws InterruptedException {
     grants.leases.reserve();
-    Request creation = LeaseClient.creation(Json.object().put("ttl", request.ttl())).ofWait();
+    Request creation = LeaseClient.creation(Json.object().put("ttl", request.ttl()));
     Response response = api.callInterruptibly(creation.outlastsOutage(Duration.ofNanos(left())));
     WaiterLease lease = new WaiterLease(response.json().text("id"), request.ttl());
     if (api.settings().onQueued() != null) {

@@ -15,6 +15,7 @@ final class ScarceResources implements Resources {
   volatile boolean noThreads;
   volatile boolean noSockets;
   final AtomicInteger opened = new AtomicInteger();
+  private final List<SocketChannel> sockets = new CopyOnWriteArrayList<>();
 
   @Override
   public void start(Thread thread) {
@@ -32,6 +33,12 @@ final class ScarceResources implements Resources {
       throw new IOException("Too many open files");
     }
     opened.incrementAndGet();
-    return Resources.SYSTEM.openSocket(unix);
+    SocketChannel socket = Resources.SYSTEM.openSocket(unix);
+    sockets.add(socket);
+    return socket;
+  }
+
+  long stillOpen() {
+    return sockets.stream().filter(SocketChannel::isOpen).count();
   }
 }

@@ -22,6 +22,10 @@ import java.util.concurrent.Executors;
 final class ScriptedNode implements AutoCloseable {
   /** The line has the method and the target, such as {@code GET /v1/kv/a}. */
   record Seen(String line, Headers headers, String body, int clientPort) {
+    boolean isBatch() {
+      return line.equals("POST /v1/batch");
+    }
+
     String key() {
       return headers.getFirst("Idempotency-Key");
     }
@@ -72,6 +76,10 @@ final class ScriptedNode implements AutoCloseable {
   final List<Seen> seen = new CopyOnWriteArrayList<>();
   volatile Script script = request -> Reply.ok("{}");
   volatile Map<String, String> headers = Map.of();
+
+  /** Otherwise the node refuses batches as the last release does, and the script sees each call. */
+  volatile boolean scriptsBatches;
+
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
 
@@ -116,7 +124,11 @@ final class ScriptedNode implements AutoCloseable {
             new String(exchange.getRequestBody().readAllBytes(), UTF_8),
             exchange.getRemoteAddress().getPort());
     Script present = script;
-    seen.add(request);
+    if (request.isBatch() && !scriptsBatches) {
+      present = _ -> Reply.problem(404, "route-not-found", "not_applied");
+    } else {
+      seen.add(request);
+    }
     Reply reply;
     try {
       reply = present.respond(request);

@@ -1,0 +1,123 @@
+package io.lockstep.client.internal;
+
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@code POST /v1/batch}. It gives each call its result as soon as that arrives. It makes no
+ * retry: each caller retries its own call, alone and by its own rule.
+ */
+final class Batch {
+  static final int NOT_BATCHABLE = 422;
+
+  /** The node may be of a release without batches, or a proxy may refuse the path. */
+  private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMinutes(1);
+
+  /** Each read of a large value would otherwise need two requests. */
+  private static final Duration PAUSE_AFTER_LARGE_VALUE = Duration.ofSeconds(1);
+
+  private static final Set<Integer> TEMPORARY_STATUSES =
+      Set.of(408, NOT_BATCHABLE, 429, 502, 503, 504);
+
+  private final Api api;
+  private final Batches.Kind kind;
+  private final List<BatchedCall> queued;
+
+  /** The calls in the order of the request. A call that has its result is null. */
+  private final List<@Nullable BatchedCall> open = new ArrayList<>();
+
+  Batch(Api api, Batches.Kind kind, List<BatchedCall> calls) {
+    this.api = api;
+    this.kind = kind;
+    this.queued = calls;
+  }
+
+  void send() {
+    if (queued.size() == 1) {
+      queued.get(0).dismiss();
+      return;
+    }
+    boolean isCall = kind.purpose() == Sockets.Purpose.CALL;
+    Deadline end = queued.get(queued.size() - 1).deadline;
+    Attempt attempt = new Attempt(api, kind.route(), kind.share(), end::left);
+    IOException failure = null;
+    try (ConnectionSlots.Slot slot =
+        api.connections.slots.claim(
+            isCall ? ConnectionSlots.Priority.BATCH : ConnectionSlots.Priority.RELEASE)) {
+      slot.take(Deadline.after(BatchedCall.QUEUED_MAX, api.settings().clock())::left);
+      exchange(attempt, attempt.connect(kind.credentials(), kind.purpose()));
+    } catch (IOException e) {
+      failure = e;
+    } catch (InterruptedException e) {
+      failure = new IOException("the batch was interrupted", e);
+    } finally {
+      // Without a connection, each call tries for itself and finds the cause.
+      queued.forEach(BatchedCall::dismiss);
+      for (BatchedCall call : open) {
+        if (call != null) {
+          call.fail(failure != null ? failure : new IOException("the batch lacks a result"));
+        }
+      }
+    }
+  }
+
+  private void exchange(Attempt attempt, Connection connection)
+      throws IOException, InterruptedException {
+    List<BatchedCall> calls = queued.stream().filter(BatchedCall::board).toList();
+    open.addAll(calls);
+    queued.clear();
+    if (calls.isEmpty()) {
+      api.connections.giveBack(connection);
+      return;
+    }
+    Request request = Request.post("/v1/batch").body(BatchJson.write(calls));
+    Map<String, String> headers = new LinkedHashMap<>();
+    headers.put("Content-Type", "application/json");
+    headers.put("Accept", "application/x-ndjson");
+    api.mover.announce(headers);
+    try (ResponseStream response =
+        attempt.exchange(connection, request, request.target(), headers, kind.credentials())) {
+      if (response.status() == 200 && ForeignResponse.isOfNode(response)) {
+        response.forEachLine(line -> deliver(BatchJson.read(line), response));
+      } else {
+        refused(new Response(response, response.readAll(), attempt.sentAt()));
+      }
+    }
+  }
+
+  private void deliver(BatchJson.Result result, ResponseStream batch)
+      throws IOException, InterruptedException {
+    int index = result.index();
+    BatchedCall call = index >= 0 && index < open.size() ? open.set(index, null) : null;
+    if (call == null) {
+      throw new ProtocolException("the batch has a result for no call");
+    }
+    ResponseStream response = batch.resultOfCall(result);
+    if (response.isProblem(NOT_BATCHABLE, "not-batchable")) {
+      if (!kind.isWrite()) {
+        api.batches.pause(kind, PAUSE_AFTER_LARGE_VALUE);
+      }
+      call.dismiss();
+    } else {
+      call.complete(response);
+    }
+  }
+
+  /** A node that refuses a batch has run no call. A proxy may have passed the batch on. */
+  private void refused(Response refusal) throws ForeignResponse {
+    if (!TEMPORARY_STATUSES.contains(refusal.status())) {
+      api.batches.pause(kind, PAUSE_AFTER_REFUSAL);
+    }
+    ForeignResponse.requireProblem(refusal);
+    open.stream().filter(Objects::nonNull).forEach(BatchedCall::dismiss);
+    open.clear();
+  }
+}
