@@ -29,6 +29,8 @@ public final class FaultProxy implements AutoCloseable {
   /** Outgoing connections use 127.0.0.1, so they cannot take a port that a listener reopens. */
   static final String HOST = "127.0.0.2";
 
+  private static final Pattern BATCH = Pattern.compile("^POST /v1/batch ");
+
   /** An interrupt of a virtual thread closes the socket on which the thread waits. */
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -95,7 +97,7 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   /** Closes the open connections. */
-  void disconnect() {
+  public void disconnect() {
     clients.forEach(ProxyConnection::close);
   }
 
@@ -128,8 +130,13 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   /** The most connections that the client has had open at once. */
-  int connectionsPeak() {
+  public int connectionsPeak() {
     return connectionsPeak.get();
+  }
+
+  /** The number of batches that have arrived. */
+  public int batches() {
+    return requests(BATCH).size();
   }
 
   /** The matching requests, in the order of their arrival. */

@@ -24,6 +24,7 @@ public final class ProgramBatch {
   private final Cluster cluster;
   private final Semaphore turn = new Semaphore(1);
   private final AtomicInteger blocks = new AtomicInteger();
+  private final AtomicInteger batches = new AtomicInteger();
   private final Queue<Entry> waiting = new ConcurrentLinkedQueue<>();
   private final Map<String, Optional<String>> failures = new ConcurrentHashMap<>();
 
@@ -47,7 +48,8 @@ public final class ProgramBatch {
     }
     drivers.forEach(this::checkWays);
     // Few blocks mean that the machine was too busy for the programs to check much.
-    System.out.println("The random programs ran " + blocks + " guarded blocks");
+    System.out.printf(
+        "The random programs ran %s guarded blocks, and sent %s batches%n", blocks, batches);
     return failures;
   }
 
@@ -112,6 +114,7 @@ public final class ProgramBatch {
     try (ProgramRun run = new ProgramRun(name, program, cluster, driver)) {
       failures.put(name, run.run(pauses));
       blocks.addAndGet(run.blocks());
+      batches.addAndGet(run.batches());
     }
   }
 }

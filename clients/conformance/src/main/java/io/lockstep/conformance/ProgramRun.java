@@ -66,6 +66,10 @@ final class ProgramRun implements AutoCloseable {
         .sum();
   }
 
+  int batches() {
+    return clients.stream().mapToInt(client -> client.driven.proxy.batches()).sum();
+  }
+
   @Override
   public void close() throws IOException {
     clients.forEach(ProgramClient::close);

@@ -52,6 +52,14 @@ final class RandomFaults {
     return step("forget_connections").put("on", ":renew").put("after_ms", 10_000);
   }
 
+  /** A few of the first calls lose their answers. The pattern also matches inside a batch. */
+  static ObjectNode loseFirstAnswers(Dice dice, int untilMs) {
+    return http("drop_answer", dice.pick(List.of(ACQUIRE, ":release")))
+        .put("times", dice.between(3, 6))
+        .put("after_ms", 0)
+        .put("for_ms", untilMs);
+  }
+
   private static ObjectNode fault(Dice dice, Type type, int endpoints) {
     int length = dice.percent(10) ? 9_000 : dice.between(200, 5_000);
     return switch (type) {

@@ -20,6 +20,8 @@ public record RandomProgram(long seed, String takenKind, List<Part> parts) {
 
   static final long SHORT_TTL_MS = 8_000;
 
+  private static final int BURST_LOCKS = 5;
+
   private static final List<String> WAITING_KINDS = List.of("lock", "semaphore", "election");
 
   /** One client's options, its concurrent tasks, and its faults, which follow one another. */
@@ -50,6 +52,7 @@ public record RandomProgram(long seed, String takenKind, List<Part> parts) {
       parts.get(i % parts.size()).tasks.add(tour.get(i));
     }
     parts.add(HostilePart.of(seed, dice, takenKind));
+    parts.add(burst(dice));
     return new RandomProgram(seed, takenKind, parts);
   }
 
@@ -104,6 +107,20 @@ public record RandomProgram(long seed, String takenKind, List<Part> parts) {
     options.put("timeout_ms", 30_000).put("endpoints", 1).put("fill_pool", true);
     List<ObjectNode> tasks = new ArrayList<>(List.of(longHold(dice, ownName)));
     return new Part(options, tasks, List.of(RandomFaults.forgetAtFirstRenewal()));
+  }
+
+  /** Calls that begin together, so that a client can send them in a batch. Some lose the answer. */
+  private static Part burst(Dice dice) {
+    int start = dice.between(500, 8_000);
+    List<ObjectNode> tasks = new ArrayList<>();
+    for (int i = 0; i < BURST_LOCKS; i++) {
+      tasks.add(use(dice, "counter", "counter", start));
+      ObjectNode lock = use(dice, "lock", "burst-" + i, start).put("ttl_ms", LONG_MS);
+      tasks.add(lock.put("work_ms", 100).put("form", 0));
+    }
+    ObjectNode options = JsonNodeFactory.instance.objectNode();
+    options.put("timeout_ms", 10_000).put("endpoints", 3);
+    return new Part(options, tasks, List.of(RandomFaults.loseFirstAnswers(dice, start + 1_000)));
   }
 
   /** One endpoint stands for a balancer. */

@@ -55,6 +55,7 @@ public final class FaultClients implements AutoCloseable {
     for (int i = 0; i < REGISTERS; i++) {
       start(new RegisterClient(context(i, writersStop), name + ".r" + i, prefix + "r", calls));
     }
+    start(new BatchClient(context(30, writersStop), name + ".b", prefix + "b"));
     for (int i = 0; i < COUNTERS; i++) {
       start(new CountingClient(context(10 + i, writersStop), name + ".c" + i, prefix + "count"));
     }

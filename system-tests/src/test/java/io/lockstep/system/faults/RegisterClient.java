@@ -9,6 +9,7 @@ import io.lockstep.system.harness.Http;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,15 @@ import org.jspecify.annotations.Nullable;
 public final class RegisterClient implements Runnable {
   private static final int KEYS = 4;
   private static final int CALLS_ON_A_KEY = 120;
+
+  /** A request, with the fields of a call in a batch. */
+  record Sent(String method, String path, Map<String, String> headers, String body) {
+    String[] headerPairs() {
+      return headers.entrySet().stream()
+          .flatMap(header -> Stream.of(header.getKey(), header.getValue()))
+          .toArray(String[]::new);
+    }
+  }
 
   private final ClientContext context;
   private final String name;
@@ -52,18 +62,26 @@ public final class RegisterClient implements Runnable {
   }
 
   private void call() {
+    Call call = nextCall();
+    long invoked = System.nanoTime();
+    Sent request = requestOf(call);
+    Http.Answer answer =
+        context.send(request.method, request.path, request.body, request.headerPairs());
+    record(call, answer, invoked, System.nanoTime());
+  }
+
+  Call nextCall() {
     long generation = calls.getAndIncrement() / ((long) CALLS_ON_A_KEY * KEYS);
     String key = prefix + context.random.nextInt(KEYS) + "." + generation;
     int dice = context.random.nextInt(16);
     if (dice < 6) {
-      get(key);
+      return new Call.Get(key);
     } else if (dice < 14) {
       Condition condition = dice < 10 ? new Condition.Always() : expected(key);
-      mutate(new Call.Put(key, name + "-" + ++number, condition));
-    } else {
-      boolean blind = dice == 14 || expected(key) instanceof Condition.Absent;
-      mutate(new Call.Delete(key, blind ? new Condition.Always() : expected(key)));
+      return new Call.Put(key, name + "-" + ++number, condition);
     }
+    boolean blind = dice == 14 || expected(key) instanceof Condition.Absent;
+    return new Call.Delete(key, blind ? new Condition.Always() : expected(key));
   }
 
   /** The last value that the client saw, which may be outdated. */
@@ -72,46 +90,34 @@ public final class RegisterClient implements Runnable {
     return revision == 0 ? new Condition.Absent() : new Condition.RevisionIs(revision);
   }
 
-  public void get(String key) {
-    long invoked = System.nanoTime();
-    Http.Answer answer = context.send("GET", "/v1/kv/" + key, "");
-    long returned = System.nanoTime();
-    Call call = new Call.Get(key);
-    Response response = response(call, answer);
-    if (response != null) {
-      remember(key, response);
-      context.history.add(Operation.answered(name, call, response, invoked, returned));
-    } else {
-      demandOutcome(answer);
-    }
+  static Sent requestOf(Call call) {
+    String path = "/v1/kv/" + call.key();
+    return switch (call) {
+      case Call.Put put -> new Sent("PUT", path, headers(put.condition()), put.value());
+      case Call.Delete delete -> new Sent("DELETE", path, headers(delete.condition()), "");
+      case Call.Get get -> new Sent("GET", path, Map.of(), "");
+    };
   }
 
-  private void mutate(Call call) {
-    String path = "/v1/kv/" + call.key();
-    long invoked = System.nanoTime();
-    Http.Answer answer =
-        switch (call) {
-          case Call.Put put -> context.send("PUT", path, put.value(), headers(put.condition()));
-          case Call.Delete delete -> context.send("DELETE", path, "", headers(delete.condition()));
-          case Call.Get get -> throw new IllegalArgumentException("no mutation: " + get);
-        };
-    long returned = System.nanoTime();
+  void record(Call call, Http.Answer answer, long invoked, long returned) {
     Response response = response(call, answer);
     if (response != null) {
       remember(call.key(), response);
       context.history.add(Operation.answered(name, call, response, invoked, returned));
+    } else if (call instanceof Call.Get) {
+      demandOutcome(answer);
     } else if (!ClientContext.hadNoEffect(answer)) {
       demandOutcome(answer);
       context.history.add(Operation.unknown(name, call, invoked));
     }
   }
 
-  private static String[] headers(Condition condition) {
+  private static Map<String, String> headers(Condition condition) {
     return switch (condition) {
-      case Condition.Always always -> new String[0];
-      case Condition.Absent absent -> new String[] {"If-None-Match", "*"};
-      case Condition.Present present -> new String[] {"If-Match", "*"};
-      case Condition.RevisionIs is -> new String[] {"If-Match", "\"" + is.revision() + "\""};
+      case Condition.Always always -> Map.of();
+      case Condition.Absent absent -> Map.of("If-None-Match", "*");
+      case Condition.Present present -> Map.of("If-Match", "*");
+      case Condition.RevisionIs is -> Map.of("If-Match", "\"" + is.revision() + "\"");
     };
   }
 
