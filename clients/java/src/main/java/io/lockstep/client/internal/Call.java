@@ -147,7 +147,7 @@ final class Call {
 
   Response response() throws InterruptedException {
     extension.watchThread();
-    if (request.isShort() && request.purpose != Sockets.Purpose.RENEWAL) {
+    if (request.needsSlot()) {
       boolean isCall = request.purpose == Sockets.Purpose.CALL;
       slot = api.connections.slots.claim(isCall ? Priority.CALL : Priority.RELEASE);
     }

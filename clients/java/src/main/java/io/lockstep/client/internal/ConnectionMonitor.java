@@ -88,7 +88,7 @@ final class ConnectionMonitor {
 
   private ConnectionState check() throws InterruptedException {
     try {
-      Request request = Request.get("/readyz").timeout(CHECK_TIMEOUT);
+      Request request = Request.get("/readyz").timeout(CHECK_TIMEOUT).skippingQueue();
       api.callInterruptibly(verbose ? request.query("verbose", true) : request);
       return ConnectionState.CONNECTED;
     } catch (LockstepException e) {

@@ -45,6 +45,7 @@ public final class Request implements ApiRequest {
   boolean afterClose;
   boolean batchable;
   private boolean logged;
+  private boolean skipsQueue;
 
   private Request(String method, String path, Retry retry) {
     if (!path.startsWith("/") || !isWord(path, '#')) {
@@ -222,9 +223,17 @@ public final class Request implements ApiRequest {
     return this;
   }
 
-  /** Returns whether the node responds without a wait that is worth a connection of its own. */
-  boolean isShort() {
-    return wait.compareTo(LongPolls.SHORT) <= 0;
+  /** Marks a rare request whose delay by the program's calls would look like an outage. */
+  Request skippingQueue() {
+    this.skipsQueue = true;
+    return this;
+  }
+
+  /** Returns whether the request counts against the limit of {@link ConnectionSlots}. */
+  boolean needsSlot() {
+    return wait.compareTo(LongPolls.SHORT) <= 0
+        && purpose != Sockets.Purpose.RENEWAL
+        && !skipsQueue;
   }
 
   /** Returns the length of the target, the headers and the body. */

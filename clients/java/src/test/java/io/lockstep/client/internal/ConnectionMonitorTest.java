@@ -57,6 +57,19 @@ class ConnectionMonitorTest {
   }
 
   @Test
+  void clientWhoseConnectionsAreAllBusyIsConnected() throws Exception {
+    node.script = seen -> seen.line().equals("GET /readyz") ? Reply.ok("{}") : Reply.never();
+    for (int i = 0; i < ConnectionSlots.CALLS_MAX; i++) {
+      var _ = client.api().callAsync(Request.get("/v1/kv/slow"));
+    }
+    Waits.until(() -> node.seen.size() == ConnectionSlots.CALLS_MAX);
+
+    client.onConnectionChange(states::add);
+
+    assertEquals(CONNECTED, states.take());
+  }
+
+  @Test
   void closedClientRefusesAListener() {
     client.close();
 
