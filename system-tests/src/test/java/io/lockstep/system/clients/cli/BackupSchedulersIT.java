@@ -26,13 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 @InGroup(Group.FAULTS)
 class BackupSchedulersIT {
   /**
-   * The first upload fails. While the file {@code hang} exists, the next upload notes its scheduler
-   * and blocks. Each other upload notes the name and the checksum of its file.
+   * Uploads fail until the file {@code accepts} exists. While {@code hang} exists, the next upload
+   * notes its scheduler and blocks. Each other upload notes the name and the checksum of its file.
    */
   private static final String UPLOAD =
       """
       cd "$SHARED"
-      if mkdir failed 2> /dev/null; then exit 3; fi
+      [ -e accepts ] || exit 3
       if rm hang 2> /dev/null; then touch "$SCHEDULER"; exec cat "$OLDPWD/pipe"; fi
       cp "$1" remote/.partial && mv remote/.partial "remote/${1##*/}"
       echo "${1##*/} $(cksum < "$1")" >> uploads
@@ -51,9 +51,12 @@ class BackupSchedulersIT {
       assertFalse(status().get("warnings").toString().contains("backup"));
       try (Job first = scheduler("first");
           Job second = scheduler("second")) {
+        Job.until(
+            "a report of the failed upload",
+            () -> schedule().get("last_failure").text("reason", "").contains("with status 3"));
+        Files.createFile(shared.resolve("accepts"));
         awaitBackupOf("before");
-        String reason = schedule().get("last_failure").text("reason");
-        assertTrue(reason.contains("exited with status 3"), reason);
+        assertTrue(schedule().has("last_failure"));
 
         Files.createFile(shared.resolve("hang"));
         Job.until("an upload that hangs", () -> hangs("first") || hangs("second"));
