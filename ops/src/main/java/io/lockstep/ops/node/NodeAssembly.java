@@ -92,10 +92,13 @@ final class NodeAssembly {
 
   /**
    * Returns when the node is a member and answers clients. The node need not know a leader by then.
+   *
+   * @param beforeServing runs before the first client is served
    */
-  static RunningNode assemble(NodeConfig config, boolean isForTestKit, ServiceStatus service)
+  static RunningNode assemble(
+      NodeConfig config, boolean isForTestKit, ServiceStatus service, Runnable beforeServing)
       throws StartupException {
-    return new NodeAssembly(config).assemble(isForTestKit, service);
+    return new NodeAssembly(config).assemble(isForTestKit, service, beforeServing);
   }
 
   /**
@@ -111,7 +114,7 @@ final class NodeAssembly {
         (threads, _, size) -> ThreadLimit.newPool(threads, size));
   }
 
-  private RunningNode assemble(boolean isForTestKit, ServiceStatus service)
+  private RunningNode assemble(boolean isForTestKit, ServiceStatus service, Runnable beforeServing)
       throws StartupException {
     // 1. Lock the data directory, and answer clients that the node is starting.
     DataDirectory directory = NodeStorage.openDirectory(config, random);
@@ -150,6 +153,7 @@ final class NodeAssembly {
     published.set(coordinator::published);
     priority.endWhen(() -> raft.status().membership().isMember(config.id()));
     // 4. Serve clients on the port that has answered that the node is starting.
+    beforeServing.run();
     Runnable startRaft = () -> start(threads, coordinator, raft, transport);
     HttpService http = port.serve(coordinator, metrics, members, keys.ring(), checks, startRaft);
     bindServiceMeters(metrics, coordinator, transport);

@@ -38,6 +38,11 @@ public final class NodeProcess {
   private volatile @Nullable RunningNode running;
   private volatile boolean stopping;
 
+  /** The node serves a little before it is assembled. A stop in between waits for the latch. */
+  private volatile boolean serves;
+
+  private final CountDownLatch assemblyEnded = new CountDownLatch(1);
+
   private NodeProcess(NodeConfig config) {
     this.config = config;
   }
@@ -139,9 +144,14 @@ public final class NodeProcess {
       LOG.warn("{}", files.describe(config.id()));
     }
     CompilerPriority.lower();
-    RunningNode parts = NodeAssembly.assemble(config, isForTestKit, service);
-    service.assembled(parts);
-    running = parts;
+    RunningNode parts;
+    try {
+      parts = NodeAssembly.assemble(config, isForTestKit, service, () -> serves = true);
+      service.assembled(parts);
+      running = parts;
+    } finally {
+      assemblyEnded.countDown();
+    }
     awaitReady(parts);
     service.ready();
     if (!stopping) {
@@ -221,9 +231,20 @@ public final class NodeProcess {
     stop(newStop());
   }
 
+  /** Returns null if the node has served nobody, or if its start has failed. */
+  private @Nullable RunningNode partsToStop(NodeStop steps) {
+    try {
+      long millis = serves ? steps.millisFor(Step.ASSEMBLY) : 0;
+      boolean _ = assemblyEnded.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return running;
+  }
+
   private void stop(NodeStop steps) {
     stopping = true;
-    RunningNode parts = running;
+    RunningNode parts = partsToStop(steps);
     if (parts == null) {
       LOG.info("{} stops during startup", config.id());
       return;

@@ -26,6 +26,7 @@ final class NodeStop {
 
   /** The longest wait of each step, and the time that it leaves to later steps and the JVM. */
   enum Step {
+    ASSEMBLY(Long.MAX_VALUE, 2_000),
     TRANSFER(1_500, 1_500),
     HAND_OVER(Long.MAX_VALUE, 2_000),
     REQUESTS(2_500, 900),
