@@ -269,10 +269,13 @@ class SystemLimitsIT {
     assertEquals(0, Tools.run("prlimit", "--pid=" + node.pid(), "--nofile=" + soft + ":"));
   }
 
-  /** Writes one value after the other, so that an open connection is enough. */
+  /**
+   * Writes one value after the other, so that an open connection is enough. After a commit that has
+   * taken half a second, the node may refuse the next write.
+   */
   private static void write(TestNodeProcess node, int from, int toExclusive) {
     for (int i = from; i < toExclusive; i++) {
-      Http.Answer answer = Http.send("PUT", node.uri("/v1/kv/big/" + i), LARGE, PATIENCE);
+      Http.Answer answer = Http.comeAgain("PUT", node.uri("/v1/kv/big/" + i), LARGE, PATIENCE);
       assertEquals(201, answer.status(), node::logTail);
     }
   }
