@@ -111,12 +111,14 @@ final class Batch {
     }
   }
 
-  /** A node that refuses a batch has run no call. A proxy may have passed the batch on. */
-  private void refused(Response refusal) throws ForeignResponse {
+  /** The calls count as not run only if a node says so. A proxy may have passed the batch on. */
+  private void refused(Response refusal) throws ProtocolException {
     if (!TEMPORARY_STATUSES.contains(refusal.status())) {
       api.batches.pause(kind, PAUSE_AFTER_REFUSAL);
     }
-    ForeignResponse.requireProblem(refusal);
+    if (!ForeignResponse.requireProblem(refusal).text("outcome", "").equals("not_applied")) {
+      throw new ProtocolException("the batch has failed with status " + refusal.status());
+    }
     open.stream().filter(Objects::nonNull).forEach(BatchedCall::dismiss);
     open.clear();
   }

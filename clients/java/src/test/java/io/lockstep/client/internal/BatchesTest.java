@@ -287,6 +287,17 @@ class BatchesTest {
   }
 
   @Test
+  void batchThatFailsWithAnUnknownOutcomeRepeatsNoCallWithoutAKey() throws Exception {
+    onBatch = _ -> Reply.problem(500, "internal", "unknown");
+
+    List<Caller> callers = sendInOneBatch(put("a").retry(ApiRequest.Retry.NEVER), put("b"));
+
+    assertEquals(Outcome.UNKNOWN, callers.get(0).failure().outcome());
+    assertEquals("alone", callers.get(1).echo());
+    assertFalse(node.lines().contains("PUT /v1/kv/a"));
+  }
+
+  @Test
   void proxyThatRefusesTheBatchMayHavePassedItOn() throws Exception {
     onBatch = _ -> Reply.foreign(403, "Forbidden");
 
