@@ -37,11 +37,7 @@ public final class Batch {
 
   /** The headers of the batch that apply to its calls. A call can replace only the timeout. */
   private static final List<CharSequence> INHERITED =
-      List.of(
-          HttpHeaders.AUTHORIZATION,
-          HeaderNames.FORWARDED,
-          HeaderNames.X_FORWARDED_FOR,
-          HeaderNames.REQUEST_TIMEOUT);
+      List.of(HttpHeaders.AUTHORIZATION, HeaderNames.REQUEST_TIMEOUT);
 
   private final Exchange exchange;
   private final BatchCalls exchanges;

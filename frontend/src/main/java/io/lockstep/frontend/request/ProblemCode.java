@@ -299,8 +299,8 @@ public enum ProblemCode {
   NOT_BATCHABLE(
       422,
       "Not batchable",
-      "A batch cannot carry this call, or the node has no room for the batch. Nothing was done:"
-          + " send the call as a request of its own."),
+      "A batch cannot carry this call, the batch has come through a proxy, or the node has no room"
+          + " for it. Nothing was done: send the call as a request of its own."),
   LOCK_HELD(
       423,
       "Lock held",

@@ -54,7 +54,7 @@ public final class Authenticator {
   }
 
   /** Whether the request has come through a proxy, whose clients may be anywhere. */
-  private static boolean isForwarded(Exchange exchange) {
+  static boolean isForwarded(Exchange exchange) {
     return exchange.header(HeaderNames.FORWARDED) != null
         || exchange.header(HeaderNames.X_FORWARDED_FOR) != null;
   }

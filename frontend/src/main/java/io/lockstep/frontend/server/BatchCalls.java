@@ -32,11 +32,15 @@ public final class BatchCalls {
     this.connection = connection;
   }
 
-  /** Reserves the memory for the calls, or throws. Call this when the body has arrived. */
+  /** Admits the calls and reserves their memory, or throws. Call this when the body has arrived. */
   public void admit(int count, int bodyBytes) {
     // Only the calls count against a quota, and only they can be logged as slow.
     batch.quota().requestEnded();
     batch.record().waitsFor(Long.MAX_VALUE / 2);
+    if (Authenticator.isForwarded(batch)) {
+      // A proxy's rules for paths and methods would not apply to the calls in the body.
+      throw new ProblemException(Problems.notBatchable("the batch has come through a proxy"));
+    }
     if (!reserve(2L * bodyBytes + (long) count * CALL_BYTES)) {
       throw new ProblemException(noRoom());
     }

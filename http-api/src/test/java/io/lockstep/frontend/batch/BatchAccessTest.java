@@ -86,13 +86,18 @@ class BatchAccessTest {
   }
 
   @Test
-  void callThroughAProxyIsNoClientOnLoopback() throws IOException {
-    users.mode(AuthMode.TRUST_LOOPBACK);
-    List<ObjectNode> calls = List.of(put("a", "v"));
+  void batchThroughAProxyRunsNoCallInAnyMode() throws IOException {
+    String batch = batchOf(List.of(put("a", "v")));
 
-    assertEquals("201", outcomes(send(http, calls)));
-    assertEquals("unauthenticated", outcomes(send(http, calls, "X-Forwarded-For: 192.0.2.1")));
-    assertEquals("unauthenticated", outcomes(send(http, calls, "Forwarded: for=192.0.2.1")));
+    for (AuthMode mode : AuthMode.values()) {
+      users.mode(mode);
+      for (String header : List.of("X-Forwarded-For: 192.0.2.1", "Forwarded: for=192.0.2.1")) {
+        JsonNode refusal = http.post(Batch.PATH, batch, header, administrator).json();
+        assertEquals("not-batchable", refusal.path("code").asText(), mode + " " + header);
+        assertEquals("not_applied", refusal.path("outcome").asText());
+      }
+    }
+    assertEquals(404, http.get("/v1/kv/a", administrator).status());
   }
 
   @Test

@@ -21,11 +21,10 @@ final class Batch {
   /** The node may be of a release without batches, or a proxy may refuse the path. */
   private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMinutes(1);
 
-  /** Each read of a large value would otherwise need two requests. */
-  private static final Duration PAUSE_AFTER_LARGE_VALUE = Duration.ofSeconds(1);
+  /** Each read of a large value, and each call through a proxy, would otherwise be sent twice. */
+  private static final Duration PAUSE_AFTER_NOT_BATCHABLE = Duration.ofSeconds(1);
 
-  private static final Set<Integer> TEMPORARY_STATUSES =
-      Set.of(408, NOT_BATCHABLE, 429, 502, 503, 504);
+  private static final Set<Integer> TEMPORARY_STATUSES = Set.of(408, 429, 502, 503, 504);
 
   private final Api api;
   private final Batches.Kind kind;
@@ -103,7 +102,7 @@ final class Batch {
     ResponseStream response = batch.resultOfCall(result);
     if (response.isProblem(NOT_BATCHABLE, "not-batchable")) {
       if (!kind.isWrite()) {
-        api.batches.pause(kind, PAUSE_AFTER_LARGE_VALUE);
+        api.batches.pause(kind, PAUSE_AFTER_NOT_BATCHABLE);
       }
       call.dismiss();
     } else {
@@ -113,7 +112,9 @@ final class Batch {
 
   /** The calls count as not run only if a node says so. A proxy may have passed the batch on. */
   private void refused(Response refusal) throws ProtocolException {
-    if (!TEMPORARY_STATUSES.contains(refusal.status())) {
+    if (refusal.status() == NOT_BATCHABLE) {
+      api.batches.pause(kind, PAUSE_AFTER_NOT_BATCHABLE);
+    } else if (!TEMPORARY_STATUSES.contains(refusal.status())) {
       api.batches.pause(kind, PAUSE_AFTER_REFUSAL);
     }
     if (!ForeignResponse.requireProblem(refusal).text("outcome", "").equals("not_applied")) {

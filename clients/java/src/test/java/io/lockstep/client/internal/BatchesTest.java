@@ -287,6 +287,22 @@ class BatchesTest {
   }
 
   @Test
+  void batchThatIsNotBatchableLetsItsCallsAndThoseOfTheNextSecondGoAlone() throws Exception {
+    onBatch = _ -> Reply.problem(Batch.NOT_BATCHABLE, "not-batchable", "not_applied");
+
+    List<Caller> callers = sendInOneBatch(put("a").retry(ApiRequest.Retry.NEVER), put("b"));
+
+    assertEquals("alone", callers.get(0).echo());
+    assertEquals("alone", callers.get(1).echo());
+    stall(() -> put("stalled"));
+    assertEquals("alone", start(put("c")).echo());
+
+    now.addAndGet(Duration.ofSeconds(1).toNanos());
+    onBatch = calls -> lines(echoes(calls));
+    assertEquals("/v1/kv/d", sendInOneBatch(put("d"), put("e")).getFirst().echo());
+  }
+
+  @Test
   void batchThatFailsWithAnUnknownOutcomeRepeatsNoCallWithoutAKey() throws Exception {
     onBatch = _ -> Reply.problem(500, "internal", "unknown");
 
