@@ -88,6 +88,32 @@ class WallClockTest {
   }
 
   @Test
+  void answerThatANewerOneHasOvertakenIsIgnored() {
+    node.time.advance(1_000);
+    node.wallMillis = NOON;
+    agreeOnNoon();
+    var overtaken = new ServiceMessage.ClockAnswer(START, 0, NOON + HOUR, UNKNOWN);
+
+    node.arrive(OTHER, overtaken);
+    node.arrive(THIRD, overtaken);
+
+    assertEquals(NOON, time());
+  }
+
+  @Test
+  void copyOfAnAnswerDoesNotRenewItsReading() {
+    var wrong = new ServiceMessage.ClockAnswer(START, 0, NOON + HOUR, UNKNOWN);
+    node.reportClock(OTHER, NOON, UNKNOWN);
+    node.arrive(THIRD, wrong);
+    node.time.advance(10_000);
+    node.wallMillis = NOON + HOUR;
+
+    node.arrive(THIRD, wrong);
+
+    assertEquals(NOON + 10_000, time());
+  }
+
+  @Test
   void answerForAnEarlierRunIsIgnored() {
     node.arrive(OTHER, new ServiceMessage.ClockAnswer(START - 1, 0, NOON + HOUR, NOON + HOUR));
     assertEquals(NOON, time());
