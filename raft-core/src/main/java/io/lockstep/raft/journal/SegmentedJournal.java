@@ -86,8 +86,6 @@ public final class SegmentedJournal implements LogStore {
   /** The size of the entries of the last force if it was slow; otherwise 0. */
   private long slowBatchBytes;
 
-  private record Repair(RepairStore store, RepairPolicy policy) {}
-
   private SegmentedJournal(
       SegmentStore store,
       JournalOptions options,
@@ -138,7 +136,7 @@ public final class SegmentedJournal implements LogStore {
       RepairStore repairs,
       RepairPolicy policy)
       throws IOException {
-    return open(store, options, background, nanoTime, new Repair(repairs, policy));
+    return open(store, options, background, nanoTime, new JournalRepair(repairs, policy));
   }
 
   private static SegmentedJournal open(
@@ -146,7 +144,7 @@ public final class SegmentedJournal implements LogStore {
       JournalOptions options,
       Executor background,
       LongSupplier nanoTime,
-      @Nullable Repair repair)
+      @Nullable JournalRepair repair)
       throws IOException {
     RecordCodec codec = new RecordCodec(options.owner());
     JournalRecovery.Mode mode =
@@ -154,7 +152,7 @@ public final class SegmentedJournal implements LogStore {
     JournalRecovery.Recovered recovered =
         new JournalRecovery(store, codec, options, mode).recover();
     if (repair != null && recovered.damage() != null) {
-      beginRepair(repair, recovered.damage(), recovered, store, codec);
+      repair.begin(recovered.damage(), recovered, store, codec);
     }
     SegmentedJournal journal =
         new SegmentedJournal(store, options, background, nanoTime, codec, recovered);
@@ -164,30 +162,6 @@ public final class SegmentedJournal implements LogStore {
     } catch (IOException e) {
       journal.failed = true;
       journal.close();
-      throw e;
-    }
-  }
-
-  /**
-   * Records the repair before anything is deleted, because the deletion hides the damage from the
-   * next start.
-   */
-  private static void beginRepair(
-      Repair repair,
-      DamagedJournalException damage,
-      JournalRecovery.Recovered recovered,
-      SegmentStore store,
-      RecordCodec codec)
-      throws IOException {
-    EntryTable kept = recovered.entries();
-    JournalReader reader = new JournalReader(store, codec, recovered.segments(), kept);
-    try {
-      repair.policy().allow(damage, reader.memberships(kept.first(), kept.last().index() + 1));
-      repair.store().begin(new PendingRepair(kept.last(), recovered.seenUpTo()));
-    } catch (IOException e) {
-      for (Segment segment : recovered.segments().values()) {
-        segment.close();
-      }
       throw e;
     }
   }

@@ -46,11 +46,6 @@ final class LogWriter {
   /** The log counts as idle after this long without a force. */
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The log counts as busy if so many checks for idleness in a row find so many new forces. */
-  private static final int BUSY_CHECKS = 10;
-
-  private static final int BUSY_FORCES = 4;
-
   private final LogStore log;
   private final HardStateStore hardStateStore;
   private final SnapshotStore snapshots;
@@ -79,8 +74,8 @@ final class LogWriter {
   private volatile Room room = Room.AMPLE;
   private volatile int segments;
 
-  /** While this is true, a check for idleness is scheduled, which takes all arrivals. */
-  private volatile boolean isBusy;
+  /** While the log is busy, a check for idleness is scheduled, which takes all arrivals. */
+  private final LogActivity activity = new LogActivity();
 
   /** Whether the arrivals may have another operation than {@link LogOperation.Commit}. */
   private volatile boolean hasUrgentArrival;
@@ -98,7 +93,6 @@ final class LogWriter {
   private @Nullable SnapshotMeta installed;
   private boolean retryDue;
   private boolean idleCheckDue;
-  private long busyChecks;
   private boolean closed;
 
   /**
@@ -152,7 +146,7 @@ final class LogWriter {
    * writes it with the next append, or at its next check for idleness.
    */
   void wakeUp() {
-    if (!arrivals.isEmpty() && (hasUrgentArrival || !isBusy)) {
+    if (!arrivals.isEmpty() && (hasUrgentArrival || !activity.isBusy())) {
       nextTurn.schedule();
     }
   }
@@ -161,7 +155,7 @@ final class LogWriter {
   void close(Runnable whenClosed) {
     loop.execute(() ->
         guard(() -> {
-          if (isBusy) {
+          if (activity.isBusy()) {
             turn();
           }
           closed = true;
@@ -465,9 +459,8 @@ final class LogWriter {
 
   private void checkIdle(long forcesBefore) throws IOException {
     idleCheckDue = false;
-    boolean wasBusy = isBusy;
-    busyChecks = forces.get() - forcesBefore >= BUSY_FORCES ? busyChecks + 1 : 0;
-    isBusy = busyChecks >= BUSY_CHECKS;
+    boolean wasBusy = activity.isBusy();
+    activity.intervalEnded(forces.get() - forcesBefore);
     if (wasBusy && !arrivals.isEmpty()) {
       nextTurn.schedule();
     }
