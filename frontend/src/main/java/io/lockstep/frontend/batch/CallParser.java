@@ -3,6 +3,7 @@ package io.lockstep.frontend.batch;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.lockstep.frontend.request.Base64Text;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.HeaderNames;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonSyntax;
@@ -38,7 +39,7 @@ final class CallParser {
   /** Throws {@link ProblemException} if the body is not a list of calls. */
   static List<Call> parse(Bytes body) {
     if (body.isEmpty()) {
-      throw JsonBody.missing(CALLS);
+      throw FieldProblems.missing(CALLS);
     }
     return JsonSyntax.stream(body, parser -> new CallParser(body, parser).readBatch());
   }
@@ -50,10 +51,10 @@ final class CallParser {
     boolean hasCalls = false;
     for (String name = nextField(); name != null; name = nextField()) {
       if (!name.equals(CALLS)) {
-        throw JsonBody.unknown("", name, List.of(CALLS));
+        throw FieldProblems.unknown("", name, List.of(CALLS));
       }
       if (hasCalls) {
-        throw JsonBody.bad(CALLS, "is given twice");
+        throw FieldProblems.bad(CALLS, "is given twice");
       }
       hasCalls = true;
       readCalls();
@@ -62,7 +63,7 @@ final class CallParser {
       throw new ProblemException(ProblemCode.BAD_JSON, "the body has text after its JSON object");
     }
     if (!hasCalls) {
-      throw JsonBody.missing(CALLS);
+      throw FieldProblems.missing(CALLS);
     }
     return calls;
   }
@@ -80,13 +81,13 @@ final class CallParser {
     if (parser.isExpectedStartArrayToken()) {
       while (parser.nextToken() == JsonToken.START_OBJECT) {
         if (calls.size() == Batch.CALLS_MAX) {
-          throw JsonBody.tooMany(CALLS, Batch.CALLS_MAX);
+          throw FieldProblems.tooMany(CALLS, Batch.CALLS_MAX);
         }
         calls.add(readCall());
       }
     }
     if (!parser.hasToken(JsonToken.END_ARRAY)) {
-      throw JsonBody.bad(CALLS, "must be an array of objects");
+      throw FieldProblems.bad(CALLS, "must be an array of objects");
     }
   }
 
@@ -108,11 +109,11 @@ final class CallParser {
           isJson = name.equals("json");
           body = isJson ? readJson() : readBytes(name);
         }
-        default -> throw JsonBody.unknown(position(), name, FIELDS);
+        default -> throw FieldProblems.unknown(position(), name, FIELDS);
       }
     }
     if (method == null || path == null) {
-      throw JsonBody.missing(position() + (method == null ? "method" : "path"));
+      throw FieldProblems.missing(position() + (method == null ? "method" : "path"));
     }
     headers = headers == null ? new HeaderList() : headers;
     if (isJson && headers.first(HttpHeaders.CONTENT_TYPE) == null) {
@@ -145,7 +146,7 @@ final class CallParser {
         throw bad("headers", "must be an object of strings");
       }
       if (headers.size() == Batch.CALL_HEADERS_MAX) {
-        throw JsonBody.tooMany(position() + "headers", Batch.CALL_HEADERS_MAX);
+        throw FieldProblems.tooMany(position() + "headers", Batch.CALL_HEADERS_MAX);
       }
       headers.add(name, parser.getText().strip());
     }
@@ -163,7 +164,7 @@ final class CallParser {
   private Bytes readBytes(String name) throws IOException {
     String text = readText(name);
     if (!Utf8.encodable(text)) {
-      throw bad(name, JsonBody.HALF_OF_A_PAIR);
+      throw bad(name, FieldProblems.HALF_OF_A_PAIR);
     }
     try {
       return name.equals("body") ? Bytes.utf8(text) : Base64Text.decode(text);
@@ -173,7 +174,7 @@ final class CallParser {
   }
 
   private ProblemException bad(String name, String error) {
-    return JsonBody.bad(position() + name, error);
+    return FieldProblems.bad(position() + name, error);
   }
 
   /** The prefix for the fields of the current call in an error. */

@@ -28,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  * fields that it knows; {@link #finish} then refuses all others.
  */
 public final class JsonBody {
-  /** The error for a string that UTF-8 cannot encode. */
-  public static final String HALF_OF_A_PAIR =
-      "contains half of a surrogate pair, which is not a character";
-
   private static final long EXACT_MAX = (1L << 53) - 1;
 
   /**
@@ -99,7 +95,7 @@ public final class JsonBody {
    */
   private String requireEncodable(String name, String text) {
     if (!Utf8.encodable(text)) {
-      throw refuse(name, HALF_OF_A_PAIR);
+      throw refuse(name, FieldProblems.HALF_OF_A_PAIR);
     }
     return text;
   }
@@ -160,7 +156,7 @@ public final class JsonBody {
   /** An integer from {@code min} to 2^53 - 1. Throws if it is absent. */
   public long number(String name, long min) {
     if (!has(name)) {
-      throw missing(path + name);
+      throw FieldProblems.missing(path + name);
     }
     return number(name, min, min);
   }
@@ -182,7 +178,7 @@ public final class JsonBody {
   /** A required integer from {@code min} to {@code max}. */
   public int numberIn(String name, int min, int max) {
     if (!has(name)) {
-      throw missing(path + name);
+      throw FieldProblems.missing(path + name);
     }
     return numberIn(name, min, max, min);
   }
@@ -243,7 +239,7 @@ public final class JsonBody {
       throw refuse(name, "must be an array of strings");
     }
     if (array.size() > countMax) {
-      throw tooMany(path + name, countMax);
+      throw FieldProblems.tooMany(path + name, countMax);
     }
     List<String> texts = new ArrayList<>(array.size());
     for (JsonNode item : array) {
@@ -265,7 +261,7 @@ public final class JsonBody {
       throw refuse(name, "must be an array of objects");
     }
     if (array.size() > countMax) {
-      throw tooMany(path + name, countMax);
+      throw FieldProblems.tooMany(path + name, countMax);
     }
     List<JsonBody> objects = new ArrayList<>(array.size());
     for (int i = 0; i < array.size(); i++) {
@@ -294,7 +290,7 @@ public final class JsonBody {
       throw refuse(name, "must be an object of strings");
     }
     if (object.size() > countMax) {
-      throw tooMany(path + name, countMax);
+      throw FieldProblems.tooMany(path + name, countMax);
     }
     for (Map.Entry<String, JsonNode> entry : object.properties()) {
       if (entry.getValue().isTextual()) {
@@ -305,14 +301,6 @@ public final class JsonBody {
     }
     normalized.put(name, () -> JsonSyntax.MAPPER.valueToTree(texts));
     return texts;
-  }
-
-  /** The exception for a field with more than {@code countMax} items. */
-  public static ProblemException tooMany(String name, int countMax) {
-    return new ProblemException(
-        Problem.of(ProblemCode.TOO_MANY_ITEMS, name + " has more than " + countMax + " items")
-            .with("field", name)
-            .with("limit", countMax));
   }
 
   /**
@@ -352,7 +340,7 @@ public final class JsonBody {
   public long integer(String name) {
     JsonNode value = read(name);
     if (value == null) {
-      throw missing(path + name);
+      throw FieldProblems.missing(path + name);
     }
     Long integer = value.isTextual() ? parseInteger(value.textValue()) : exact(value);
     if (integer == null) {
@@ -459,35 +447,14 @@ public final class JsonBody {
     for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       if (!knownNames.contains(name) && has(name)) {
-        throw unknown(path, name, knownNames);
+        throw FieldProblems.unknown(path, name, knownNames);
       }
     }
   }
 
-  /** The exception for an unknown field of the object whose fields have the prefix {@code path}. */
-  public static ProblemException unknown(String path, String name, List<String> knownNames) {
-    String shown = path + Utf8.printable(name.length() <= 64 ? name : name.substring(0, 64));
-    return new ProblemException(
-        Problem.of(
-                ProblemCode.UNKNOWN_FIELD,
-                "there is no field '" + shown + "' here" + Alternatives.only(knownNames))
-            .with("field", shown));
-  }
-
   /** The exception for an invalid field of this object. */
   public ProblemException refuse(String name, String error) {
-    return bad(path + name, error);
-  }
-
-  /** The exception for a missing field. */
-  public static ProblemException missing(String name) {
-    return bad(name, "is missing");
-  }
-
-  /** The exception for an invalid field. */
-  public static ProblemException bad(String name, String error) {
-    return new ProblemException(
-        Problem.of(ProblemCode.BAD_FIELD, "field '" + name + "' " + error).with("field", name));
+    return FieldProblems.bad(path + name, error);
   }
 
   private @Nullable JsonNode read(String name) {

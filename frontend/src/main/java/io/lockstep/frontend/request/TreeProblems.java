@@ -28,7 +28,7 @@ final class TreeProblems {
               "an ephemeral node takes no children, and only its session can change it: stop its"
                   + " client, or remove the session");
       case INVALID_ACL ->
-          JsonBody.bad(
+          FieldProblems.bad(
                   "acl",
                   "needs 1 to 256 valid entries of the schemes world, auth, digest, ip, x509 and"
                       + " sasl")

@@ -1,6 +1,7 @@
 package io.lockstep.frontend.resource;
 
 import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
@@ -27,7 +28,7 @@ public final class BodyFields {
   public static Bytes requiredText(JsonBody json, String name, int bytesMax) {
     String text = json.text(name);
     if (text == null) {
-      throw JsonBody.missing(name);
+      throw FieldProblems.missing(name);
     }
     Bytes value = Bytes.utf8(text);
     if (value.isEmpty() || value.length() > bytesMax) {

@@ -2,6 +2,7 @@ package io.lockstep.frontend.watch;
 
 import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.HeaderNames;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.ProblemException;
@@ -124,7 +125,7 @@ public final class MultiWatchResource {
     List<JsonBody> items = json.objects("watches", WATCHES_MAX);
     json.finish();
     if (items == null || items.isEmpty()) {
-      throw JsonBody.missing("watches");
+      throw FieldProblems.missing("watches");
     }
     List<Requested> requests = new ArrayList<>(items.size());
     Set<String> ids = new HashSet<>();

@@ -2,6 +2,7 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
@@ -123,7 +124,7 @@ public final class BackupSchedulesResource {
 
   private static Command claimOf(String name, JsonBody json) {
     if (!json.has("every")) {
-      throw JsonBody.missing("every");
+      throw FieldProblems.missing("every");
     }
     return new Command.ClaimBackup(
         name,

@@ -1,5 +1,6 @@
 package io.lockstep.http.cluster;
 
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.resource.Mutations;
@@ -31,12 +32,12 @@ public final class ClusterSettingsResource {
       String zone = json.text("leader_zone");
       json.finish();
       if (zone != null && leaseReads != null) {
-        throw JsonBody.bad("leader_zone", "cannot be combined with field 'lease_reads'");
+        throw FieldProblems.bad("leader_zone", "cannot be combined with field 'lease_reads'");
       }
       if (zone != null) {
         setLeaderZone(exchange, json, zone);
       } else if (leaseReads == null) {
-        throw JsonBody.bad("lease_reads", "or field 'leader_zone' is required");
+        throw FieldProblems.bad("lease_reads", "or field 'leader_zone' is required");
       } else {
         MemberChangeRequests.submit(
             coordinator,

@@ -2,6 +2,7 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
@@ -84,7 +85,7 @@ public final class LimitsResource {
     }
     json.finish();
     if (changes.isEmpty()) {
-      throw JsonBody.bad(Limit.QUOTA_BYTES.text(), "or another limit is required");
+      throw FieldProblems.bad(Limit.QUOTA_BYTES.text(), "or another limit is required");
     }
     changes.forEach((limit, value) -> requireInRange(limit, value));
     return changes;

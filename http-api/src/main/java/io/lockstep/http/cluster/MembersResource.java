@@ -1,5 +1,6 @@
 package io.lockstep.http.cluster;
 
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
@@ -121,12 +122,12 @@ public final class MembersResource {
 
   private static <T> T parse(String name, @Nullable String text, Function<String, T> parser) {
     if (text == null) {
-      throw JsonBody.missing(name);
+      throw FieldProblems.missing(name);
     }
     try {
       return parser.apply(text);
     } catch (IllegalArgumentException e) {
-      throw JsonBody.bad(name, "is invalid: " + e.getMessage());
+      throw FieldProblems.bad(name, "is invalid: " + e.getMessage());
     }
   }
 
@@ -144,7 +145,7 @@ public final class MembersResource {
     if (role.equals("observer")) {
       return true;
     }
-    throw JsonBody.bad("role", "must be voter or observer");
+    throw FieldProblems.bad("role", "must be voter or observer");
   }
 
   private void change(

@@ -1,6 +1,7 @@
 package io.lockstep.http.ids;
 
 import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
@@ -69,7 +70,7 @@ public final class IdsResource {
       long max = Math.min(Sequence.NO_MAX, id(json, "max", Long.MAX_VALUE));
       json.finish();
       if (next == 0 && max == 0) {
-        throw JsonBody.bad("next", "is missing: send next, max or both");
+        throw FieldProblems.bad("next", "is missing: send next, max or both");
       }
       mutations.submit(
           exchange,

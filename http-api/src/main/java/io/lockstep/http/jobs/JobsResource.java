@@ -1,6 +1,7 @@
 package io.lockstep.http.jobs;
 
 import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.PageCursor;
@@ -196,17 +197,17 @@ public final class JobsResource {
     String time = json.text("until");
     if (time == null) {
       if (length == 0) {
-        throw JsonBody.bad("for", "must be above zero: to end a pause, resume the job");
+        throw FieldProblems.bad("for", "must be above zero: to end a pause, resume the job");
       }
       return length < 0
           ? Command.PauseJob.NO_END
           : now + Math.min(length, Command.PauseJob.NO_END - now);
     } else if (length >= 0) {
-      throw JsonBody.bad("until", "cannot be combined with field 'for'");
+      throw FieldProblems.bad("until", "cannot be combined with field 'for'");
     }
     long until = ScheduleFields.millisOf("until", time, null);
     if (until <= now) {
-      throw JsonBody.bad("until", "must be in the future");
+      throw FieldProblems.bad("until", "must be in the future");
     }
     return until;
   }

@@ -2,6 +2,7 @@ package io.lockstep.http.jobs;
 
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Query;
@@ -152,7 +153,8 @@ public final class OnceResource {
   /** The leader sets the period of a claim with a schedule. */
   private static Bytes period(JsonBody json, boolean hasSchedule) {
     if (hasSchedule && json.text("period") != null) {
-      throw JsonBody.bad("period", "cannot be combined with field 'cron': name a time in 'due'");
+      throw FieldProblems.bad(
+          "period", "cannot be combined with field 'cron': name a time in 'due'");
     }
     return hasSchedule
         ? Bytes.EMPTY
@@ -167,7 +169,7 @@ public final class OnceResource {
       JsonBody json = JsonBody.parse(body);
       String due = json.text("due");
       if (due != null && json.text("period") != null) {
-        throw JsonBody.bad("period", "cannot be combined with field 'due'");
+        throw FieldProblems.bad("period", "cannot be combined with field 'due'");
       }
       Bytes period =
           due == null

@@ -1,5 +1,6 @@
 package io.lockstep.http.keys;
 
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.GuardHeaders;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.Problem;
@@ -47,7 +48,7 @@ final class TxnBody {
     List<JsonBody> otherwise = json.objects("else", Transaction.ITEMS_MAX);
     json.finish();
     if (then == null && otherwise == null) {
-      throw JsonBody.missing("then");
+      throw FieldProblems.missing("then");
     }
     List<Compare> compares = new ArrayList<>();
     if (conditions != null) {

@@ -1,6 +1,6 @@
 package io.lockstep.http.leases;
 
-import io.lockstep.frontend.request.JsonBody;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
@@ -25,10 +25,10 @@ final class LeaseLabels {
     List<Label> labels = new ArrayList<>(given.size());
     for (Map.Entry<String, String> label : given.entrySet()) {
       if (label.getKey().isEmpty()) {
-        throw JsonBody.bad("labels", "has an empty name");
+        throw FieldProblems.bad("labels", "has an empty name");
       }
       if (label.getKey().indexOf('=') >= 0) {
-        throw JsonBody.bad("labels", "has a name that contains '='");
+        throw FieldProblems.bad("labels", "has a name that contains '='");
       }
       requireLength("a label's name", label.getKey(), Label.NAME_BYTES_MAX);
       requireLength("a label's value", label.getValue(), Label.VALUE_BYTES_MAX);

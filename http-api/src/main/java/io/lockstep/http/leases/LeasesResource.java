@@ -1,6 +1,7 @@
 package io.lockstep.http.leases;
 
 import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
@@ -109,13 +110,13 @@ public final class LeasesResource {
       List<String> ids = json.texts("ids", RENEWALS_MAX);
       json.finish();
       if (ids == null || ids.isEmpty()) {
-        throw JsonBody.missing("ids");
+        throw FieldProblems.missing("ids");
       }
       List<Renewal> renewals = new ArrayList<>(ids.size());
       for (String id : ids) {
         LeaseId lease = LeaseId.parse(id);
         if (lease == null) {
-          throw JsonBody.bad("ids", "has an element that is not a lease id");
+          throw FieldProblems.bad("ids", "has an element that is not a lease id");
         }
         renewals.add(new Renewal.OfLease(lease));
       }

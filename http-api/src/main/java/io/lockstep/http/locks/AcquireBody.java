@@ -1,6 +1,7 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
@@ -75,7 +76,7 @@ record AcquireBody(
       case null -> LockMode.EXCLUSIVE;
       case "exclusive" -> LockMode.EXCLUSIVE;
       case "shared" -> LockMode.SHARED;
-      default -> throw JsonBody.bad("mode", "must be \"exclusive\" or \"shared\"");
+      default -> throw FieldProblems.bad("mode", "must be \"exclusive\" or \"shared\"");
     };
   }
 
@@ -93,7 +94,7 @@ record AcquireBody(
     long limit = json.number("limit", 0, /* absent= */ -1);
     long permits = json.number("permits", 0, /* absent= */ 1);
     if (limit == -1) {
-      throw JsonBody.missing("limit");
+      throw FieldProblems.missing("limit");
     }
     requireInRange("limit", limit, Permits.LIMIT_MAX);
     requireInRange("permits", permits, limit);
@@ -114,14 +115,14 @@ record AcquireBody(
     long ttl = TimeToLive.of(json, -1);
     String lease = json.text("lease");
     if (ttl >= 0 && lease != null) {
-      throw JsonBody.bad("ttl", "cannot be combined with field 'lease'");
+      throw FieldProblems.bad("ttl", "cannot be combined with field 'lease'");
     }
     if (lease == null) {
       return new LeaseSource.OwnLease(ttl < 0 ? TimeToLive.TTL_MILLIS_DEFAULT : ttl);
     }
     LeaseId id = LeaseId.parse(lease);
     if (id == null) {
-      throw JsonBody.bad("lease", "is not a lease id");
+      throw FieldProblems.bad("lease", "is not a lease id");
     }
     return new LeaseSource.ExistingLease(id);
   }
@@ -131,7 +132,7 @@ record AcquireBody(
     long millis = json.duration("queue_ttl", QUEUE_TTL_MILLIS_DEFAULT);
     if (!keep) {
       if (json.has("queue_ttl")) {
-        throw JsonBody.bad("queue_ttl", "applies only to a durable ticket: add \"keep\":true");
+        throw FieldProblems.bad("queue_ttl", "applies only to a durable ticket: add \"keep\":true");
       }
       return 0;
     }

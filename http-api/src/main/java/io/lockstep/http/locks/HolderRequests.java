@@ -1,6 +1,7 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.resource.BodyFields;
@@ -40,14 +41,14 @@ final class HolderRequests {
     long token = json.number("token", 1, /* absent= */ 0);
     String lease = json.text("lease");
     if ((token == 0) == (lease == null)) {
-      throw JsonBody.bad("token", "or field 'lease' is required, but not both");
+      throw FieldProblems.bad("token", "or field 'lease' is required, but not both");
     }
     if (lease == null) {
       return new GrantReference.ByToken(token);
     }
     LeaseId id = LeaseId.parse(lease);
     if (id == null) {
-      throw JsonBody.bad("lease", "is not a lease id");
+      throw FieldProblems.bad("lease", "is not a lease id");
     }
     return new GrantReference.ByLease(id);
   }
@@ -93,7 +94,7 @@ final class HolderRequests {
       Bytes value = json.bytes("value", "value_base64");
       json.finish();
       if (value == null) {
-        throw JsonBody.missing("value");
+        throw FieldProblems.missing("value");
       }
       mutations.submit(
           exchange, new Command.Proclaim(name, grant, value), json, HolderRequests::proclaimed);
@@ -114,7 +115,7 @@ final class HolderRequests {
       String to = json.text("to");
       json.finish();
       if (to == null) {
-        throw JsonBody.missing("to");
+        throw FieldProblems.missing("to");
       }
       mutations.submit(
           exchange,

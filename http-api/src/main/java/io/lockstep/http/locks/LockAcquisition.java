@@ -1,6 +1,7 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.frontend.auth.AccessCheck;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
@@ -86,14 +87,14 @@ final class LockAcquisition {
   private static List<LockName> names(JsonBody json) {
     List<String> texts = json.texts("names", LockName.TOGETHER_MAX);
     if (texts == null || texts.isEmpty()) {
-      throw JsonBody.missing("names");
+      throw FieldProblems.missing("names");
     }
     TreeSet<LockName> names = new TreeSet<>();
     for (String text : texts) {
       Bytes name = Bytes.utf8(text);
       Keys.requireName(name);
       if (!names.add(LockName.lock(name))) {
-        throw JsonBody.bad("names", "has the same name twice");
+        throw FieldProblems.bad("names", "has the same name twice");
       }
     }
     return List.copyOf(names);

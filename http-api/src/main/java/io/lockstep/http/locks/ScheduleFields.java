@@ -1,6 +1,7 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.frontend.request.Durations;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.JobSchedule;
@@ -44,13 +45,13 @@ public record ScheduleFields(DueTime due, Timetable times) {
     if (cron == null) {
       for (String field : List.of("zone", "grace", "due")) {
         if (json.has(field) && !json.isNull(field)) {
-          throw JsonBody.bad(field, "applies only to a schedule: add the field 'cron'");
+          throw FieldProblems.bad(field, "applies only to a schedule: add the field 'cron'");
         }
       }
       return null;
     }
     if (Bytes.utf8(cron).length() > JobSchedule.CRON_CHARS_MAX) {
-      throw JsonBody.bad("cron", "must have at most " + JobSchedule.CRON_CHARS_MAX + " bytes");
+      throw FieldProblems.bad("cron", "must have at most " + JobSchedule.CRON_CHARS_MAX + " bytes");
     }
     ZoneId zone = zone(json.text("zone"));
     long grace = json.duration("grace", GRACE_MILLIS_DEFAULT);
@@ -61,7 +62,7 @@ public record ScheduleFields(DueTime due, Timetable times) {
     try {
       times = Timetable.of(cron, zone);
     } catch (InvalidScheduleException e) {
-      throw JsonBody.bad("cron", String.valueOf(e.getMessage()));
+      throw FieldProblems.bad("cron", String.valueOf(e.getMessage()));
     }
     String named = json.text("due");
     JobSchedule schedule = new JobSchedule(Timetable.normalize(cron), zone.getId(), grace);
@@ -72,7 +73,7 @@ public record ScheduleFields(DueTime due, Timetable times) {
   private static ZoneId zone(@Nullable String text) {
     String rule = "must name the zone of the schedule, such as Europe/Berlin or UTC";
     if (text == null || text.length() > TIME_CHARS_MAX) {
-      throw JsonBody.bad("zone", rule);
+      throw FieldProblems.bad("zone", rule);
     }
     String name = text.strip();
     try {
@@ -80,7 +81,7 @@ public record ScheduleFields(DueTime due, Timetable times) {
           ZoneId.of(Zones.BY_LOWER_CASE.getOrDefault(name.toLowerCase(Locale.ROOT), name));
       return zone.equals(ZoneOffset.UTC) ? ZoneId.of("UTC") : zone;
     } catch (DateTimeException e) {
-      throw JsonBody.bad("zone", rule);
+      throw FieldProblems.bad("zone", rule);
     }
   }
 
@@ -88,7 +89,7 @@ public record ScheduleFields(DueTime due, Timetable times) {
     long millis = millisOf("due", text, times);
     long latest = times.latest(millis);
     if (latest != millis) {
-      throw JsonBody.bad(
+      throw FieldProblems.bad(
           "due",
           "is no due time of the schedule: the nearest are %s and %s"
               .formatted(times.text(latest), times.text(times.next(millis))));
@@ -119,8 +120,8 @@ public record ScheduleFields(DueTime due, Timetable times) {
         return millis;
       }
     } catch (DateTimeException | ArithmeticException e) {
-      throw JsonBody.bad(field, rule);
+      throw FieldProblems.bad(field, rule);
     }
-    throw JsonBody.bad(field, rule);
+    throw FieldProblems.bad(field, rule);
   }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.http.quotas;
 
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.ProblemCode;
@@ -75,7 +76,7 @@ public final class QuotasResource {
     }
     json.finish();
     if (limits.isEmpty()) {
-      throw JsonBody.bad(
+      throw FieldProblems.bad(
           possible.getFirst().text(), "or another limit is required; DELETE removes a quota");
     }
     return new Quota(subject, limits);

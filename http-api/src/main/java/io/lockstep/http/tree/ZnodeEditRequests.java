@@ -1,5 +1,6 @@
 package io.lockstep.http.tree;
 
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.request.Problems;
@@ -70,7 +71,7 @@ public final class ZnodeEditRequests {
         reader.view.tree().node(parent) == null;
         parent = ZnodePaths.parentOf(parent)) {
       if (steps.size() == NEW_PARENTS_MAX) {
-        throw JsonBody.bad(
+        throw FieldProblems.bad(
             "parents", "creates at most " + NEW_PARENTS_MAX + " nodes: create an ancestor first");
       }
       steps.addFirst(
@@ -90,7 +91,7 @@ public final class ZnodeEditRequests {
           List<AclEntry> acl = ImportBody.unmaskedAcl(json);
           json.finish();
           if (data == null && acl == null) {
-            throw JsonBody.bad("data", "is missing: give data, data_base64 or acl");
+            throw FieldProblems.bad("data", "is missing: give data, data_base64 or acl");
           }
           List<TreeStep> steps = new ArrayList<>();
           if (data != null) {

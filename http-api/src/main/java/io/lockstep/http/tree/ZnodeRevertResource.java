@@ -1,5 +1,6 @@
 package io.lockstep.http.tree;
 
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.ProblemCode;
@@ -64,10 +65,10 @@ public final class ZnodeRevertResource {
       String from = Objects.requireNonNullElse(json.text("from"), path);
       json.finish();
       if (!ZnodePaths.isValid(from) || !ZnodePaths.isWithin(from, path)) {
-        throw JsonBody.bad("from", "must be the field 'next' of the previous response");
+        throw FieldProblems.bad("from", "must be the field 'next' of the previous response");
       }
       if (target.previewRevision() < target.revision()) {
-        throw JsonBody.bad("preview_revision", "must not be less than to_revision");
+        throw FieldProblems.bad("preview_revision", "must not be less than to_revision");
       }
       TreeReader.read(
           reads,

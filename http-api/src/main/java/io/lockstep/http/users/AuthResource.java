@@ -4,6 +4,7 @@ import io.lockstep.frontend.auth.NetworkExposure;
 import io.lockstep.frontend.auth.RefusedRequests;
 import io.lockstep.frontend.request.AccessProblems;
 import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.resource.Reads;
@@ -104,7 +105,7 @@ public final class AuthResource {
     AuthMode mode = text == null ? null : AuthMode.ofText(text);
     json.finish();
     if (mode == null) {
-      throw JsonBody.bad("mode", "must be off, observe, enforce or trust-loopback");
+      throw FieldProblems.bad("mode", "must be off, observe, enforce or trust-loopback");
     }
     changes.submit(
         exchange,

@@ -1,6 +1,7 @@
 package io.lockstep.http.users;
 
 import io.lockstep.frontend.auth.BearerToken;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.kv.command.AccessCodec;
 import io.lockstep.kv.command.AccessToken;
@@ -23,14 +24,16 @@ record IssueBody(String label, long ttlMillis, List<String> roles) {
     List<String> roles = AccessChanges.names(json, "roles", User.ROLES_MAX);
     json.finish();
     if (label != null && Bytes.utf8(label).length() > AccessCodec.LABEL_BYTES_MAX) {
-      throw JsonBody.bad("label", "must be at most " + AccessCodec.LABEL_BYTES_MAX + " bytes long");
+      throw FieldProblems.bad(
+          "label", "must be at most " + AccessCodec.LABEL_BYTES_MAX + " bytes long");
     }
     if (json.has("ttl") && (ttl < 1 || ttl >= FieldCodec.MILLIS_MAX)) {
-      throw JsonBody.bad(
+      throw FieldProblems.bad(
           "ttl", "must be from 1ms to 12000d; omit it for a token that never expires");
     }
     if (roles != null && roles.isEmpty()) {
-      throw JsonBody.bad("roles", "is empty: name a role, or omit it for all roles of the user");
+      throw FieldProblems.bad(
+          "roles", "is empty: name a role, or omit it for all roles of the user");
     }
     return new IssueBody(label == null ? "" : label, ttl, roles == null ? List.of() : roles);
   }

@@ -2,6 +2,7 @@ package io.lockstep.http.users;
 
 import io.lockstep.frontend.request.AccessProblems;
 import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
@@ -104,7 +105,7 @@ public final class RolesResource {
     List<JsonBody> onTree = json.objects(ON_TREE, left);
     json.finish();
     if (items == null) {
-      throw JsonBody.missing("permissions");
+      throw FieldProblems.missing("permissions");
     }
     return Stream.concat(items.stream(), onTree == null ? Stream.empty() : onTree.stream())
         .map(PermissionFields::read)

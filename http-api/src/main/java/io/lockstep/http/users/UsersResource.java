@@ -2,6 +2,7 @@ package io.lockstep.http.users;
 
 import io.lockstep.frontend.auth.BearerToken;
 import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
@@ -154,7 +155,7 @@ public final class UsersResource {
       String password = json.text("password");
       json.finish();
       if (roles == null) {
-        throw JsonBody.missing("roles");
+        throw FieldProblems.missing("roles");
       }
       if (password == null) {
         put(exchange, name, roles, null);
