@@ -20,7 +20,7 @@ public record RandomProgram(long seed, String takenKind, List<Part> parts) {
 
   static final long SHORT_TTL_MS = 8_000;
 
-  private static final int BURST_LOCKS = 5;
+  private static final int BURST_LOCKS = 10;
 
   private static final List<String> WAITING_KINDS = List.of("lock", "semaphore", "election");
 

@@ -25,7 +25,7 @@ import org.awaitility.Awaitility;
 
 /** Threads that share one client of the Java library, and record their calls for the checkers. */
 final class LibraryThreads implements AutoCloseable {
-  private static final int THREADS = 24;
+  private static final int THREADS = 32;
   private static final int KEYS = 12;
   private static final int CALLS_ON_A_KEY = 60;
 

@@ -70,7 +70,9 @@ final class Batch {
 
   private void exchange(Attempt attempt, Connection connection)
       throws IOException, InterruptedException {
-    List<BatchedCall> calls = queued.stream().filter(BatchedCall::board).toList();
+    WakingCallers callers = api.batches.newCallers();
+    List<BatchedCall> calls = new ArrayList<>(queued);
+    calls.removeIf(call -> !call.board(callers));
     open.addAll(calls);
     queued.clear();
     if (calls.isEmpty()) {
@@ -85,6 +87,7 @@ final class Batch {
     try (ResponseStream response =
         attempt.exchange(connection, request, request.target(), headers, kind.credentials())) {
       if (response.status() == 200 && ForeignResponse.isOfNode(response)) {
+        api.batches.responded(callers);
         response.forEachLine(line -> deliver(BatchJson.read(line), response));
       } else {
         refused(new Response(response, response.readAll(), attempt.sentAt()));

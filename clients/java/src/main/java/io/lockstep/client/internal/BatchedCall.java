@@ -42,6 +42,9 @@ final class BatchedCall {
 
   private @Nullable IOException failure;
 
+  /** The callers of the batch that carries this call. */
+  private volatile @Nullable WakingCallers callers;
+
   BatchedCall(
       Request request,
       String target,
@@ -83,6 +86,10 @@ final class BatchedCall {
       }
     } finally {
       state.compareAndSet(State.QUEUED, State.NOT_RUN);
+      WakingCallers ofBatch = callers;
+      if (ofBatch != null) {
+        ofBatch.remove();
+      }
     }
   }
 
@@ -92,11 +99,16 @@ final class BatchedCall {
   }
 
   /** Returns false if the caller has left, or if the program has ended the call. */
-  boolean board() {
+  boolean board(WakingCallers ofBatch) {
     if (timeLeft.getAsLong() <= 0) {
       dismiss();
     }
-    return state.compareAndSet(State.QUEUED, State.SENT);
+    boolean boards = state.compareAndSet(State.QUEUED, State.SENT);
+    if (boards) {
+      ofBatch.add();
+      callers = ofBatch;
+    }
+    return boards;
   }
 
   /** Lets the caller send the call alone. No node may have run it. */

@@ -17,8 +17,14 @@ import org.jspecify.annotations.Nullable;
  * way, a call waits in a queue. A thread of the client then sends the queue as one {@link Batch}.
  */
 final class Batches {
-  /** A call waits only if this many requests of its kind are under way. */
-  static final int UNDER_WAY_MAX = 2;
+  /** A call waits if this many of its kind are under way. Fewer are faster each by itself. */
+  static final int UNDER_WAY_MAX = 8;
+
+  /** A batch that is under way counts as this many calls. */
+  private static final int BATCH_WEIGHT = 4;
+
+  /** This many calls wait for no {@link WakingCallers}, so that client and node work at once. */
+  static final int CALLS_ENOUGH = 32;
 
   /** A request that has taken this long holds no call back. */
   private static final long PATIENCE = Duration.ofMillis(20).toNanos();
@@ -45,10 +51,12 @@ final class Batches {
   /** A request, alone or a batch, from its start until it is closed. */
   final class UnderWay implements AutoCloseable {
     private final Line line;
-    private final long startedAt = api.settings().clock().nanos();
+    private final int weight;
+    private final long startedAt = now();
 
-    private UnderWay(Line line) {
+    private UnderWay(Line line, int weight) {
       this.line = line;
+      this.weight = weight;
       line.underWay.add(this);
     }
 
@@ -57,7 +65,7 @@ final class Batches {
       lock.lock();
       try {
         line.underWay.remove(this);
-        line.changed.signal();
+        line.signalIfDue();
         removeIfIdle(line);
       } finally {
         lock.unlock();
@@ -75,20 +83,41 @@ final class Batches {
     /** Whether a thread will send the queue. */
     boolean hasSender;
 
+    long senderStartedAt;
+
     Line(Kind kind) {
       this.kind = kind;
     }
 
     /** Returns the nanoseconds for which the next request must wait at most, or 0. */
     long delay() {
-      while (underWay.size() >= UNDER_WAY_MAX && queue.size() < CALLS_MAX) {
-        long left = underWay.getFirst().startedAt + PATIENCE - api.settings().clock().nanos();
+      long now = now();
+      while (weight() >= UNDER_WAY_MAX && queue.size() < CALLS_MAX) {
+        long left = underWay.getFirst().startedAt + PATIENCE - now;
         if (left > 0) {
           return left;
         }
         underWay.removeFirst();
       }
-      return 0;
+      long left = queue.size() < CALLS_ENOUGH ? waking.timeLeft(now) : 0;
+      // The results of further batches must not prolong the wait.
+      return hasSender
+          ? Math.max(0, Math.min(left, senderStartedAt + WakingCallers.WAIT_MAX - now))
+          : left;
+    }
+
+    private int weight() {
+      int sum = 0;
+      for (UnderWay request : underWay) {
+        sum += request.weight;
+      }
+      return sum;
+    }
+
+    void signalIfDue() {
+      if (hasSender && delay() == 0) {
+        changed.signal();
+      }
     }
   }
 
@@ -99,8 +128,34 @@ final class Batches {
   private final Map<Kind, Line> lines = new HashMap<>();
   private final Map<Pause, Deadline> pauses = new ConcurrentHashMap<>();
 
+  /** The callers of the batch whose response has arrived last. */
+  private volatile WakingCallers waking = newCallers();
+
   Batches(Api api) {
     this.api = api;
+  }
+
+  private long now() {
+    return api.settings().clock().nanos();
+  }
+
+  WakingCallers newCallers() {
+    return new WakingCallers(this::signalDueLines);
+  }
+
+  /** Notes that the results for these callers begin to arrive. */
+  void responded(WakingCallers callers) {
+    callers.responded(now());
+    waking = callers;
+  }
+
+  private void signalDueLines() {
+    lock.lock();
+    try {
+      lines.values().forEach(Line::signalIfDue);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Returns whether a batch may carry this request now. */
@@ -123,7 +178,7 @@ final class Batches {
     lock.lock();
     try {
       Line line = lines.computeIfAbsent(kind, Line::new);
-      return line.hasSender || line.delay() > 0 ? null : new UnderWay(line);
+      return line.hasSender || line.delay() > 0 ? null : new UnderWay(line, 1);
     } finally {
       lock.unlock();
     }
@@ -136,8 +191,8 @@ final class Batches {
       line.queue.add(call);
       if (!line.hasSender) {
         startSender(line);
-      } else if (line.queue.size() == CALLS_MAX) {
-        line.changed.signal();
+      } else if (line.queue.size() == CALLS_ENOUGH || line.queue.size() == CALLS_MAX) {
+        line.signalIfDue();
       }
     } finally {
       lock.unlock();
@@ -145,6 +200,7 @@ final class Batches {
   }
 
   private void startSender(Line line) {
+    line.senderStartedAt = now();
     line.hasSender = !line.queue.isEmpty() && api.threads.tasks.tryExecuteNow(() -> send(line));
     if (!line.hasSender) {
       line.queue.forEach(BatchedCall::dismiss);
@@ -185,7 +241,7 @@ final class Batches {
         calls.add(call);
         bytes += call.request.size();
       }
-      UnderWay started = new UnderWay(line);
+      UnderWay started = new UnderWay(line, BATCH_WEIGHT);
       startSender(line);
       return started;
     } finally {

@@ -215,6 +215,35 @@ class BatchesTest {
   }
 
   @Test
+  void callJustAfterABatchWaitsBrieflyForTheNextCallsOfItsOtherCallers() throws Exception {
+    onBatch = calls -> new Reply(200, echoes(calls).get(1) + "\n", false);
+    sendInOneBatch(put("slow"), put("quick")).get(1).echo();
+    onBatch = calls -> lines(echoes(calls));
+
+    Caller first = enqueue(put("a"));
+    Caller second = enqueue(put("b"));
+    now.addAndGet(WakingCallers.WAIT_MAX);
+
+    assertEquals("/v1/kv/a", first.echo());
+    assertEquals("/v1/kv/b", second.echo());
+    assertEquals("alone", start(put("c")).echo());
+  }
+
+  @Test
+  void enoughCallsWaitForNoCallerOfTheLastBatch() throws Exception {
+    onBatch = calls -> new Reply(200, echoes(calls).get(1) + "\n", false);
+    sendInOneBatch(put("slow"), put("quick")).get(1).echo();
+    onBatch = calls -> lines(echoes(calls));
+
+    for (int i = 1; i < Batches.CALLS_ENOUGH; i++) {
+      enqueue(put("early"));
+    }
+
+    assertEquals("/v1/kv/last", start(put("last")).echo());
+    assertEquals(Batches.CALLS_ENOUGH, callsOf(batches().getLast()).size());
+  }
+
+  @Test
   void interruptOfTheFirstCallerLeavesTheBatchToTheOthers() throws Exception {
     CountDownLatch respond = new CountDownLatch(1);
     ScriptedNode.Script usual = node.script;
