@@ -107,6 +107,15 @@
                   <groupId>org.slf4j</groupId>
                   <artifactId>slf4j-api</artifactId>
                 </exclusion>
+                <!-- The tests need neither module. -->
+                <exclusion>
+                  <groupId>org.apache.flink</groupId>
+                  <artifactId>flink-hadoop-fs</artifactId>
+                </exclusion>
+                <exclusion>
+                  <groupId>org.apache.flink</groupId>
+                  <artifactId>flink-queryable-state-client-java</artifactId>
+                </exclusion>
               </exclusions>
             </dependency>
           </additionalClasspathDependencies>

@@ -9,6 +9,28 @@
   <artifactId>flink</artifactId>
   <version>1</version>
 
+  <properties>
+    <!-- Three small modules keep this version, because not every repository has their POMs for 2.4.0. -->
+    <older.version>2.3.0</older.version>
+    <!-- The tests read Flink's log, so the logger must fit the SLF4J of Flink. -->
+    <slf4j.version>2.0.20</slf4j.version>
+  </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.apache.flink</groupId>
+        <artifactId>flink-hadoop-fs</artifactId>
+        <version>${older.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.flink</groupId>
+        <artifactId>flink-queryable-state-client-java</artifactId>
+        <version>${older.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.flink</groupId>
@@ -18,12 +40,27 @@
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-container</artifactId>
-      <version>${system.version}</version>
+      <version>${older.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>1.7.36</version>
+      <version>${slf4j.version}</version>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>flink-2.3</id>
+      <activation>
+        <property>
+          <name>system.version</name>
+          <value>2.3.0</value>
+        </property>
+      </activation>
+      <properties>
+        <slf4j.version>1.7.36</slf4j.version>
+      </properties>
+    </profile>
+  </profiles>
 </project>

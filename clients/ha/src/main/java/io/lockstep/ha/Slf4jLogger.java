@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the client's messages to the host's log. Flink has version 1.7 of SLF4J. */
+/** Passes the client's messages to the host's log. Flink 2.3 has version 1.7 of SLF4J. */
 final class Slf4jLogger implements System.Logger {
   private static final Logger LOG = LoggerFactory.getLogger(Lockstep.class);
 
