@@ -18,6 +18,7 @@ import javax.net.SocketFactory;
 final class RehearsalClient implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 10_000;
   private static final String LENGTH = "content-length:";
+  private static final String CHUNKED = "transfer-encoding: chunked";
 
   private final Socket socket;
   private final InputStream input;
@@ -30,7 +31,7 @@ final class RehearsalClient implements AutoCloseable {
     input = new BufferedInputStream(socket.getInputStream());
   }
 
-  /** Sends a request whose response has a Content-Length. Returns the body for any status. */
+  /** Sends a request, and returns the body of the response for any status. */
   String send(String method, String target, String body) throws IOException {
     return send(method, target, "", body);
   }
@@ -39,11 +40,28 @@ final class RehearsalClient implements AutoCloseable {
   String send(String method, String target, String headers, String body) throws IOException {
     write(method, target, headers, body);
     int length = 0;
+    boolean isChunked = false;
     for (String line = readLine(); !line.isEmpty(); line = readLine()) {
       if (line.regionMatches(/* ignoreCase= */ true, 0, LENGTH, 0, LENGTH.length())) {
         length = Integer.parseInt(line.substring(LENGTH.length()).strip());
       }
+      isChunked |= line.equalsIgnoreCase(CHUNKED);
     }
+    return isChunked ? readChunks() : read(length);
+  }
+
+  private String readChunks() throws IOException {
+    StringBuilder body = new StringBuilder();
+    int length;
+    do {
+      length = Integer.parseInt(readLine(), 16);
+      body.append(read(length));
+      readLine();
+    } while (length > 0);
+    return body.toString();
+  }
+
+  private String read(int length) throws IOException {
     return new String(input.readNBytes(length), StandardCharsets.UTF_8);
   }
 

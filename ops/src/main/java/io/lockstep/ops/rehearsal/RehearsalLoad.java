@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.SocketFactory;
 
-/** Sends typical client requests to all nodes: puts, gets, locks, renewals and watches. */
+/** Sends typical client requests to all nodes: puts, gets, locks, batches and watches. */
 final class RehearsalLoad {
   private static final int CLIENTS = 24;
   private static final int KEYS = 1_000;
@@ -97,6 +97,7 @@ final class RehearsalLoad {
     String name = round % 2 == 0 ? "own-" + number : "shared-" + number % 2;
     lock(name);
     lockAsLibrary(round);
+    RehearsalBatches.lock(client, "batch-" + number + "-", round + 1);
     RehearsalGatewayCalls.lock(client, etcdLease(number), name);
     RehearsalGrpcCalls.lock(grpc, etcdLease(number), name);
     RehearsalGrpcCalls.use(grpc, etcdLease(number), randomKey());

@@ -52,6 +52,8 @@ public final class RehearseCommand implements Callable<Integer> {
           new Request("POST", "/v1/leases", "{\"ttl\":\"15s\"}"),
           new Request("POST", "/v1/locks/rehearsal:acquire", "{\"ttl\":\"15s\",\"owner\":\"me\"}"),
           new Request("GET", "/v1/locks/rehearsal", ""),
+          new Request(
+              "POST", "/v1/batch", "{\"calls\":[{\"method\":\"GET\",\"path\":\"/v1/kv/b\"}]}"),
           new Request("DELETE", "/v1/kv/rehearsal/a", ""),
           new Request("GET", "/v1/cluster", ""),
           new Request("GET", "/readyz?verbose", ""),

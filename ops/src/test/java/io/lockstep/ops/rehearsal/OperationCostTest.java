@@ -1,5 +1,6 @@
 package io.lockstep.ops.rehearsal;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -121,6 +122,16 @@ class OperationCostTest {
       String series =
           "lockstep_http_requests_seconds_count{route=\"" + route + "\",status=\"200\"}";
       assertTrue(sum(series) > 0, series);
+    }
+  }
+
+  @Test
+  void batchOfTheRehearsalReleasesEachOfItsLocks() throws IOException {
+    try (RehearsalClient client = connect(port(true))) {
+      String results = RehearsalBatches.lock(client, "batched-", 1);
+
+      long released = results.lines().filter(line -> line.contains("released")).count();
+      assertEquals(RehearsalBatches.CALLS, released, results);
     }
   }
 
