@@ -11,18 +11,6 @@ final class RehearsalBatches {
 
   private static final String HEADERS = "Accept: application/x-ndjson\r\n";
 
-  private static final String ACQUIRE =
-      """
-      {"method":"POST","path":"/v1/locks/%s:acquire","json":{"owner":"rehearsal","ttl":"15000ms"},\
-      "headers":{"Request-Timeout":"3333ms","Idempotency-Key":"lockstep-session:%s:%d"}}\
-      """;
-
-  private static final String RELEASE =
-      """
-      {"method":"POST","path":"/v1/locks/%s:release","json":{"lease":"%s"},\
-      "headers":{"Request-Timeout":"3333ms"}}\
-      """;
-
   /** Matches a line of the response. A call that has failed has no lease. */
   private static final Pattern GRANT =
       Pattern.compile("\"index\":([0-9]+).*\"lease\":\"([^\"]+)\"");
@@ -37,16 +25,30 @@ final class RehearsalBatches {
    */
   static String lock(RehearsalClient client, String prefix, int request) throws IOException {
     List<String> acquires =
-        IntStream.range(0, CALLS)
-            .mapToObj(call -> ACQUIRE.formatted(prefix + call, prefix + call, request))
-            .toList();
+        IntStream.range(0, CALLS).mapToObj(call -> acquire(prefix + call, request)).toList();
     List<String> releases =
         GRANT
             .matcher(send(client, acquires))
             .results()
-            .map(grant -> RELEASE.formatted(prefix + grant.group(1), grant.group(2)))
+            .map(grant -> release(prefix + grant.group(1), grant.group(2)))
             .toList();
     return send(client, releases);
+  }
+
+  private static String acquire(String name, int request) {
+    return """
+    {"method":"POST","path":"/v1/locks/%s:acquire","json":{"owner":"rehearsal","ttl":"15000ms"},\
+    "headers":{"Request-Timeout":"3333ms","Idempotency-Key":"lockstep-session:%s:%s"}}\
+    """
+        .formatted(name, name, request);
+  }
+
+  private static String release(String name, String lease) {
+    return """
+    {"method":"POST","path":"/v1/locks/%s:release","json":{"lease":"%s"},\
+    "headers":{"Request-Timeout":"3333ms"}}\
+    """
+        .formatted(name, lease);
   }
 
   private static String send(RehearsalClient client, List<String> calls) throws IOException {
