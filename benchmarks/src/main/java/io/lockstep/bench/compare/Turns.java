@@ -43,9 +43,12 @@ final class Turns implements AutoCloseable {
       if (!column.running().cluster.runsOnJvm() && !(column instanceof JavaWorkloads)) {
         seconds = Math.min(seconds, CLIENT_WARMUP_SECONDS);
       }
+      int turn = effort.seconds();
       try (Workload workload = column.create(work)) {
-        if (workload != null) {
-          workload.warmUp(Math.max(1, seconds));
+        // The start and the end of a turn run code that a steady load does not reach. If the
+        // compilers first saw it in a measured turn, they would compile the hot methods again.
+        for (int left = Math.max(1, seconds); workload != null && left > 0; left -= turn) {
+          workload.warmUp(turn);
         }
       }
     }
@@ -59,10 +62,12 @@ final class Turns implements AutoCloseable {
           case LOCK_1, LOCKS -> List.of(Work.LOCKS);
           // Waiting runs other code, in the nodes and in the clients.
           case ONE_LOCK -> List.of(Work.LOCKS, Work.ONE_LOCK);
-          case JAVA_LOCK_1, JAVA_LOCKS_4, JAVA_LOCKS_16, JAVA_LOCKS, JAVA_LOCKS_256, JAVA_CLIENTS ->
-              List.of(Work.JAVA_LOCKS);
+          case JAVA_LOCKS, JAVA_LOCKS_256 -> List.of(Work.JAVA_LOCKS);
+          // Many threads of one client send only batches, and these works send single requests.
+          case JAVA_LOCK_1, JAVA_LOCKS_4, JAVA_LOCKS_16, JAVA_CLIENTS ->
+              List.of(Work.JAVA_LOCKS, Work.JAVA_CLIENTS);
           case JAVA_ONE_LOCK_4, JAVA_ONE_LOCK, JAVA_ONE_LOCK_256 ->
-              List.of(Work.JAVA_LOCKS, Work.JAVA_ONE_LOCK);
+              List.of(Work.JAVA_LOCKS, Work.JAVA_CLIENTS, Work.JAVA_ONE_LOCK);
           case JAVA_VIRTUAL -> List.of(Work.JAVA_VIRTUAL);
           case PYTHON_LOCK_1, PYTHON_LOCKS, PYTHON_ONE_LOCK -> List.of(Work.PYTHON_LOCKS);
           default -> List.of(); // The cluster has had puts, and these works need little other code.
