@@ -19,8 +19,8 @@ final class ForgetfulRules extends SafetyRules {
       return null;
     }
     int newer = 0;
-    RequestTable.Cursor cursor = requests.cursor();
-    for (StoredAnswer other = cursor.next(); other != null; other = cursor.next()) {
+    var cursor = requests.cursor();
+    for (StoredAnswer other = cursor.nextValue(); other != null; other = cursor.nextValue()) {
       newer += other.index() > answer.index() ? 1 : 0;
     }
     return newer < NEWER_RESULTS_MAX ? answer : null;

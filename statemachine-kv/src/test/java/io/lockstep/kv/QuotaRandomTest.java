@@ -206,7 +206,7 @@ class QuotaRandomTest {
                   .mapToLong(ticket -> of.tickets().locksOf(ticket.getKey()).size())
                   .sum();
           case STORED_ANSWERS ->
-              Stream.generate(of.requests().cursor()::next)
+              Stream.generate(of.requests().cursor()::nextValue)
                   .takeWhile(Objects::nonNull)
                   .filter(answer -> answer.key().scope().equals(user))
                   .count();

@@ -16,12 +16,16 @@ public record MapKind<K, V>(EntryDigest<K, V> digest) {
 
   /**
    * Compares keys in their natural order. All maps share the code of the tree, so the JIT compiler
-   * cannot inline the interface call. The test for the keys of the largest maps avoids that call.
+   * cannot inline the interface call. The tests for the most frequent keys avoid that call.
    */
   @SuppressWarnings("unchecked") // OrderedMap.natural accepts only comparable keys
   int compare(K left, K right) {
-    return left instanceof Bytes bytes
-        ? bytes.compareTo((Bytes) right)
-        : ((Comparable<K>) left).compareTo(right);
+    if (left instanceof Bytes bytes) {
+      return bytes.compareTo((Bytes) right);
+    }
+    if (left instanceof Long number) {
+      return number.compareTo((Long) right);
+    }
+    return ((Comparable<K>) left).compareTo(right);
   }
 }

@@ -132,6 +132,11 @@ public final class OrderedMap<K, V> {
     return isEmpty() ? null : root.firstKey();
   }
 
+  /** The value of the first key; null if the map is empty. */
+  public @Nullable V firstValue() {
+    return isEmpty() ? null : loaded().firstValue();
+  }
+
   public @Nullable K lastKey() {
     return isEmpty() ? null : root.lastKey();
   }

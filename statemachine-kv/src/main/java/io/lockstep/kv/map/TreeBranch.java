@@ -225,6 +225,11 @@ final class TreeBranch<K, V> extends TreeNode<K, V> {
   }
 
   @Override
+  V firstValue() {
+    return children[0].firstValue();
+  }
+
+  @Override
   K lastKey() {
     return children[children.length - 1].lastKey();
   }

@@ -84,33 +84,39 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
 
   @Override
   int rank(MapKind<K, V> kind, K key) {
+    int found = search(kind, key);
+    return found >= 0 ? found : ~found;
+  }
+
+  /** The position of the key. If it is absent, the complement of the position that it would get. */
+  private int search(MapKind<K, V> kind, K key) {
     int low = 0;
     int high = width();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (kind.compare(key(middle), key) < 0) {
+      int order = kind.compare(key(middle), key);
+      if (order == 0) {
+        return middle;
+      } else if (order < 0) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    return low;
-  }
-
-  private boolean holds(MapKind<K, V> kind, int position, K key) {
-    return position < width() && kind.compare(key(position), key) == 0;
+    return ~low;
   }
 
   @Override
   @Nullable V get(MapKind<K, V> kind, K key) {
-    int position = rank(kind, key);
-    return holds(kind, position, key) ? value(position) : null;
+    int position = search(kind, key);
+    return position >= 0 ? value(position) : null;
   }
 
   @Override
   TreeNode<K, V> put(MapKind<K, V> kind, K key, V value, boolean rightEdge) {
-    int position = rank(kind, key);
-    boolean replaces = holds(kind, position, key);
+    int found = search(kind, key);
+    boolean replaces = found >= 0;
+    int position = replaces ? found : ~found;
     Object[] changed;
     if (replaces) {
       changed = slots.clone();
@@ -126,8 +132,8 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
 
   @Override
   TreeNode<K, V> remove(MapKind<K, V> kind, K key) {
-    int position = rank(kind, key);
-    if (!holds(kind, position, key)) {
+    int position = search(kind, key);
+    if (position < 0) {
       return this;
     }
     Object[] shrunk = Arrays.copyOf(slots, slots.length - 2);
@@ -148,6 +154,11 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
   @Override
   K firstKey() {
     return key(0);
+  }
+
+  @Override
+  V firstValue() {
+    return value(0);
   }
 
   @Override

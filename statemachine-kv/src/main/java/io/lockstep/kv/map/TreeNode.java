@@ -56,6 +56,8 @@ abstract sealed class TreeNode<K, V> permits TreeLeaf, TreeBranch {
 
   abstract K firstKey();
 
+  abstract V firstValue();
+
   abstract K lastKey();
 
   /** The first {@code width} entries or children. */

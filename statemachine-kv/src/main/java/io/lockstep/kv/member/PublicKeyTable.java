@@ -94,8 +94,9 @@ public record PublicKeyTable(List<MemberPublicKey> keys) {
   /** The cluster time after which the first key expires; {@link Long#MAX_VALUE} if none expires. */
   public long firstDueMillis() {
     long first = Long.MAX_VALUE;
-    for (MemberPublicKey key : keys) {
-      first = Math.min(first, key.untilMillis());
+    // Each entry asks this, so the loop allocates no iterator.
+    for (int i = 0; i < keys.size(); i++) {
+      first = Math.min(first, keys.get(i).untilMillis());
     }
     return first;
   }

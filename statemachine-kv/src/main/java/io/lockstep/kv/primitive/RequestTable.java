@@ -17,27 +17,10 @@ public final class RequestTable {
   public static final RequestTable EMPTY =
       new RequestTable(
           OrderedMap.natural((name, answer) -> answer.digest()),
-          OrderedMap.natural((index, name) -> 0),
-          OrderedMap.natural((position, name) -> 0),
+          OrderedMap.natural((index, answer) -> 0),
+          OrderedMap.natural((position, answer) -> 0),
           UserCounts.ZERO,
           0);
-
-  /** Walks all answers, the oldest first. Owned by one thread. */
-  public static final class Cursor {
-    private final RequestTable table;
-    private final MapCursor<Long, AnswerName> names;
-
-    private Cursor(RequestTable table) {
-      this.table = table;
-      names = table.byIndex.cursor();
-    }
-
-    /** The next answer; null at the end. */
-    public @Nullable StoredAnswer next() {
-      AnswerName name = names.nextValue();
-      return name == null ? null : table.answers.require(name);
-    }
-  }
 
   /** The order of answers by user, and then by age. */
   private record OfUser(String user, long index) implements Comparable<OfUser> {
@@ -53,18 +36,18 @@ public final class RequestTable {
   }
 
   private final OrderedMap<AnswerName, StoredAnswer> answers;
-  private final OrderedMap<Long, AnswerName> byIndex;
+  private final OrderedMap<Long, StoredAnswer> byIndex;
 
   /** Leaves out the answers to anonymous clients, which cannot have a quota. */
-  private final OrderedMap<OfUser, AnswerName> byUser;
+  private final OrderedMap<OfUser, StoredAnswer> byUser;
 
   private final UserCounts bytesByUser;
   private final long weightBytes;
 
   private RequestTable(
       OrderedMap<AnswerName, StoredAnswer> answers,
-      OrderedMap<Long, AnswerName> byIndex,
-      OrderedMap<OfUser, AnswerName> byUser,
+      OrderedMap<Long, StoredAnswer> byIndex,
+      OrderedMap<OfUser, StoredAnswer> byUser,
       UserCounts bytesByUser,
       long weightBytes) {
     this.answers = answers;
@@ -102,13 +85,11 @@ public final class RequestTable {
 
   /** The answer to the request in the log entry at {@code index}; null if none is stored. */
   public @Nullable StoredAnswer at(long index) {
-    AnswerName name = byIndex.get(index);
-    return name == null ? null : answers.require(name);
+    return byIndex.get(index);
   }
 
   public @Nullable StoredAnswer oldest() {
-    Long index = byIndex.firstKey();
-    return index == null ? null : at(index);
+    return byIndex.firstValue();
   }
 
   /** The number of answers to {@code user}. */
@@ -131,13 +112,13 @@ public final class RequestTable {
 
   /** The oldest answer to {@code user}; null if there is none. */
   public @Nullable StoredAnswer oldestOf(String user) {
-    AnswerName name = byUser.cursor(new OfUser(user, 0)).nextValue();
-    return name == null || !name.scope().equals(user) ? null : answers.require(name);
+    StoredAnswer answer = byUser.cursor(new OfUser(user, 0)).nextValue();
+    return answer != null && answer.key().scope().equals(user) ? answer : null;
   }
 
   /** A cursor before the oldest answer. */
-  public Cursor cursor() {
-    return new Cursor(this);
+  public MapCursor<Long, StoredAnswer> cursor() {
+    return byIndex.cursor();
   }
 
   /** Adds an answer, or replaces the one with the same key. */
@@ -147,10 +128,10 @@ public final class RequestTable {
     RequestTable others = before == null ? this : without(before);
     return new RequestTable(
         others.answers.put(name, answer),
-        others.byIndex.put(answer.index(), name),
+        others.byIndex.put(answer.index(), answer),
         name.scope().equals(Principal.ANONYMOUS.user())
             ? others.byUser
-            : others.byUser.put(OfUser.of(answer), name),
+            : others.byUser.put(OfUser.of(answer), answer),
         others.bytesByUser.plus(name.scope(), answer.weightBytes()),
         others.weightBytes + answer.weightBytes());
   }

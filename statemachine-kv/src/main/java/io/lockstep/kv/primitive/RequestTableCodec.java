@@ -4,6 +4,7 @@ import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.ResultCodec;
+import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -17,8 +18,8 @@ public final class RequestTableCodec {
 
   public static void write(ItemWriter out, RequestTable table) throws IOException {
     Fields.writeCount(out, table.size());
-    RequestTable.Cursor answers = table.cursor();
-    for (StoredAnswer answer = answers.next(); answer != null; answer = answers.next()) {
+    MapCursor<Long, StoredAnswer> answers = table.cursor();
+    for (StoredAnswer answer = answers.nextValue(); answer != null; answer = answers.nextValue()) {
       ByteWriter item = out.begin();
       RequestKey key = answer.key();
       item.text(key.scope()).bytes(key.text()).bytes(key.fingerprint());
