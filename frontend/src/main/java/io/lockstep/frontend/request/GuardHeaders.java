@@ -70,7 +70,10 @@ public final class GuardHeaders {
     StringBuilder text = new StringBuilder();
     for (GuardKind kind : KINDS) {
       List<String> values = headers.apply(name(kind));
-      if (kind != GuardKind.LOCK && !values.isEmpty()) {
+      if (values.isEmpty()) {
+        continue;
+      }
+      if (kind != GuardKind.LOCK) {
         text.append('\n').append(name(kind)).append(':');
       }
       text.append(String.join(",", values));

@@ -1,5 +1,7 @@
 package io.lockstep.frontend.request;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import java.security.MessageDigest;
@@ -10,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** Parses the header {@code Idempotency-Key}, and computes the digest of a request that has one. */
 public final class IdempotencyKey {
   private static final int BYTES_MAX = 128;
+
+  /** Enough for the parts of a usual request. */
+  private static final int HEAD_CHARS = 128;
 
   private IdempotencyKey() {}
 
@@ -38,15 +43,18 @@ public final class IdempotencyKey {
    */
   public static Bytes digest(List<@Nullable String> parts, Bytes body) {
     try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      StringBuilder head = new StringBuilder(HEAD_CHARS);
       for (String part : parts) {
         // Each part begins with its length, so that the boundaries between the parts are
         // unambiguous.
-        byte[] encoded = part == null ? new byte[0] : Bytes.utf8(part).toArray();
-        digest.update((byte) (part == null ? 0 : 1));
-        digest.update(Bytes.utf8(encoded.length + ":").toArray());
-        digest.update(encoded);
+        if (part == null) {
+          head.append('\0').append("0:");
+        } else {
+          head.append('\1').append(part.getBytes(UTF_8).length).append(':').append(part);
+        }
       }
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      digest.update(head.toString().getBytes(UTF_8));
       digest.update(body.toArray());
       return Bytes.wrap(digest.digest());
     } catch (NoSuchAlgorithmException e) {
