@@ -4,10 +4,10 @@ import io.lockstep.frontend.connection.UnsentLimit;
 import io.lockstep.frontend.request.DateText;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.raft.Invariant;
+import io.lockstep.raft.node.CoalescedTask;
 import io.lockstep.raft.vertx.VertxInternals;
 import io.lockstep.service.StepwiseWalk;
 import io.vertx.core.Context;
-import io.vertx.core.Handler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -38,7 +38,7 @@ public final class HttpLoop {
   private final HttpOptions options;
   private final AtomicReference<@Nullable LoopTask> inbox = new AtomicReference<>();
   private final AtomicReference<@Nullable RequestRecord> request = new AtomicReference<>();
-  private final Handler<@Nullable Void> drain = nothing -> drain();
+  private final CoalescedTask drain;
   private final JsonWriter scratch = new JsonWriter(SCRATCH_BYTES);
   private final DateText date = new DateText();
   private final RequestLog log = new RequestLog();
@@ -77,21 +77,18 @@ public final class HttpLoop {
   public HttpLoop(Context context, HttpOptions options, UnsentLimit unsent) {
     this.context = context;
     this.options = options;
+    this.drain = new CoalescedTask(task -> context.runOnContext(_ -> task.run()), this::drain);
     this.connectionSweep = new ConnectionSweep(this, unsent);
   }
 
-  /**
-   * Adds a task to the inbox. Wakes the loop only if the inbox was empty. Callable from any thread.
-   */
+  /** Adds a task to the inbox, and wakes the loop. Callable from any thread. */
   public void post(LoopTask task) {
     LoopTask previous;
     do {
       previous = inbox.get();
       task.next = previous;
     } while (!inbox.compareAndSet(previous, task));
-    if (previous == null) {
-      context.runOnContext(drain);
-    }
+    drain.schedule();
   }
 
   /**

@@ -291,7 +291,10 @@ final class Applier<R> {
     publishes.incrementAndGet();
     long published = clock.nanoTime();
     listener.applied(published - begin, entries);
-    answerCallers(published);
+    if (!results.isEmpty()) {
+      // A loop that woke at the first result would preempt this thread again at each further one.
+      CoalescedTask.scheduleAtEndOf(() -> answerCallers(published));
+    }
     if (failure.hasFailed()) {
       failAll();
       return;

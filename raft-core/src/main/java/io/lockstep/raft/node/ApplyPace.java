@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ApplyPace {
   /** The first turn after this time passes the collected entries on. */
-  static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+  static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final NodeClock clock;
   private volatile boolean isQuiet;

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,10 +97,11 @@ public final class RaftNode<R> implements RaftHandle<R> {
     this.recoveryTracker = new RecoveryTracker(log, parts.listener());
     this.transfers = new SnapshotTransfers(context, this::status, taker::request);
     this.tickNanos = TimeUnit.MILLISECONDS.toNanos(parts.nodeOptions().tickMillis());
-    this.proposals = new ProposalQueue<>(parts.nodeOptions(), clock, nextTurn::scheduleAfter);
+    LongConsumer turnAfter = nanos -> parts.loops().raft().executeAfter(nanos, nextTurn::schedule);
+    this.proposals = new ProposalQueue<>(parts.nodeOptions(), clock, turnAfter);
     this.reads = new ReadQueue(parts.nodeOptions());
     this.messages = new MessageQueue(parts.nodeOptions());
-    this.sender = new MessageSender(parts.transport()::send, clock, nextTurn::scheduleAfter);
+    this.sender = new MessageSender(parts.transport()::send, clock, turnAfter);
     this.pace = new ApplyPace(clock);
     this.effects =
         new EffectPerformer<>(parts, sender, log, applier, transfers, completions, reads, changes);
