@@ -5,6 +5,7 @@ import io.lockstep.frontend.request.DateText;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.node.CoalescedTask;
+import io.lockstep.raft.vertx.ContextLoop;
 import io.lockstep.raft.vertx.VertxInternals;
 import io.lockstep.service.StepwiseWalk;
 import io.vertx.core.Context;
@@ -77,7 +78,7 @@ public final class HttpLoop {
   public HttpLoop(Context context, HttpOptions options, UnsentLimit unsent) {
     this.context = context;
     this.options = options;
-    this.drain = new CoalescedTask(task -> context.runOnContext(_ -> task.run()), this::drain);
+    this.drain = new CoalescedTask(new ContextLoop(context), this::drain);
     this.connectionSweep = new ConnectionSweep(this, unsent);
   }
 

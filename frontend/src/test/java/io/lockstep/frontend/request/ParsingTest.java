@@ -13,6 +13,7 @@ import io.lockstep.kv.command.LockGuard;
 import io.lockstep.raft.bytes.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -275,6 +276,17 @@ class ParsingTest {
       assertNotEquals(first, IdempotencyKey.digest(other, body), "" + other);
     }
     assertEquals(first, IdempotencyKey.digest(Arrays.asList("PUT", "/a", null), body));
+  }
+
+  /** Stored answers hold digests, so a retry must match one of an earlier release. */
+  @Test
+  void digestHasTheReleasedValue() {
+    Bytes digest =
+        IdempotencyKey.digest(Arrays.asList("POST", null, "", "/v1/kv/é"), Bytes.utf8("body"));
+
+    assertEquals(
+        "dc21878153f403b266c459c3c87f44db797a2f5ff3312933554c7c97850483ed",
+        HexFormat.of().formatHex(digest.toArray()));
   }
 
   @Test

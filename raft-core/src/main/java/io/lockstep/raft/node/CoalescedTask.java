@@ -2,7 +2,6 @@ package io.lockstep.raft.node;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -13,12 +12,12 @@ public final class CoalescedTask {
   /** The tasks that {@link #scheduleAtEndOf} holds back. */
   private static final ScopedValue<List<CoalescedTask>> HELD = ScopedValue.newInstance();
 
-  private final Executor loop;
+  private final Loop loop;
   private final Runnable task;
   private final Runnable turn = this::run;
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
-  public CoalescedTask(Executor loop, Runnable task) {
+  public CoalescedTask(Loop loop, Runnable task) {
     this.loop = loop;
     this.task = task;
   }
@@ -47,6 +46,11 @@ public final class CoalescedTask {
     } finally {
       held.forEach(CoalescedTask::schedule);
     }
+  }
+
+  /** Calls {@link #schedule} after at least {@code delayNanos}. */
+  void scheduleAfter(long delayNanos) {
+    loop.executeAfter(delayNanos, this::schedule);
   }
 
   private void run() {

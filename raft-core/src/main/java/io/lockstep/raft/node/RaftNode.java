@@ -27,7 +27,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,11 +96,10 @@ public final class RaftNode<R> implements RaftHandle<R> {
     this.recoveryTracker = new RecoveryTracker(log, parts.listener());
     this.transfers = new SnapshotTransfers(context, this::status, taker::request);
     this.tickNanos = TimeUnit.MILLISECONDS.toNanos(parts.nodeOptions().tickMillis());
-    LongConsumer turnAfter = nanos -> parts.loops().raft().executeAfter(nanos, nextTurn::schedule);
-    this.proposals = new ProposalQueue<>(parts.nodeOptions(), clock, turnAfter);
+    this.proposals = new ProposalQueue<>(parts.nodeOptions(), clock, nextTurn::scheduleAfter);
     this.reads = new ReadQueue(parts.nodeOptions());
     this.messages = new MessageQueue(parts.nodeOptions());
-    this.sender = new MessageSender(parts.transport()::send, clock, turnAfter);
+    this.sender = new MessageSender(parts.transport()::send, clock, nextTurn::scheduleAfter);
     this.pace = new ApplyPace(clock);
     this.effects =
         new EffectPerformer<>(parts, sender, log, applier, transfers, completions, reads, changes);

@@ -10,6 +10,7 @@ import io.lockstep.raft.codec.MessageCodec;
 import io.lockstep.raft.node.CoalescedTask;
 import io.lockstep.raft.peer.FrameReader.BadFrame;
 import io.lockstep.raft.peer.FrameReader.Frame;
+import io.lockstep.raft.vertx.ContextLoop;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;

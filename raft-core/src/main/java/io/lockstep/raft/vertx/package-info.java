@@ -1,4 +1,4 @@
-/** The only package that uses internal classes of Vert.x, which any update may change. */
+/** Adapts Vert.x. Only this package uses its internal classes, which any update may change. */
 @NullMarked
 package io.lockstep.raft.vertx;
 

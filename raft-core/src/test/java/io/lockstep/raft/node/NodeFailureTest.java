@@ -16,6 +16,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests failures that end a node, and the outcomes of its open requests. */
@@ -151,8 +152,13 @@ class NodeFailureTest {
     public void applied(long index, String result, Timing timing) {
       node.answers.add("a applied " + index);
       node.log.failForce = new IOException("EIO");
-      node.effectsNow(append(1, 1, 1));
-      node.time.passMillis(2);
+      // The apply thread holds its wake-ups back while it answers, so other loops need another.
+      CompletableFuture.runAsync(
+              () -> {
+                node.effectsNow(append(1, 1, 1));
+                node.time.passMillis(2);
+              })
+          .join();
     }
 
     @Override

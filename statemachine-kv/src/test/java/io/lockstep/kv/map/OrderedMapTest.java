@@ -126,6 +126,7 @@ class OrderedMapTest {
     assertNull(cursor.next(), "the cursor stays at its end");
     assertEquals(List.copyOf(expected.entrySet()), walked, seed);
     assertEquals(expected.isEmpty() ? null : expected.firstKey(), map.firstKey(), seed);
+    assertEquals(expected.values().stream().findFirst().orElse(null), map.firstValue(), seed);
     assertEquals(expected.isEmpty() ? null : expected.lastKey(), map.lastKey(), seed);
     for (int i = 0; i < 50; i++) {
       int key = random.nextInt(-1, range + 3_000);

@@ -1,11 +1,11 @@
-package io.lockstep.raft.peer;
+package io.lockstep.raft.vertx;
 
 import io.lockstep.raft.node.Loop;
 import io.vertx.core.Context;
 import java.util.concurrent.TimeUnit;
 
 /** Runs tasks on the event loop of a Vert.x context. */
-record ContextLoop(Context context) implements Loop {
+public record ContextLoop(Context context) implements Loop {
   @Override
   public void execute(Runnable task) {
     context.runOnContext(_ -> task.run());
