@@ -8,6 +8,7 @@ import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.snapshot.KvSnapshot;
+import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.Input;
@@ -34,6 +35,11 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   private State state = State.EMPTY;
   private long accessIndex;
   private volatile KvView view = new KvView(state);
+
+  /** The oldest revision at the last call of {@link #snapshotBytesMax}, and its size. */
+  private long measuredRevision;
+
+  private long measuredBytes;
 
   /**
    * Creates a state machine with the empty state.
@@ -105,10 +111,18 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     return new KvSnapshot(state);
   }
 
-  /** The quota counts each object with its overhead in the heap, which a snapshot lacks. */
+  /**
+   * The quota counts each object with its overhead in the heap, which a snapshot lacks. But a
+   * snapshot has the records of the oldest revision twice: among the keys, and in its events.
+   */
   @Override
   public long snapshotBytesMax() {
-    return state.usedBytes();
+    long oldest = state.log().compacted() + 1;
+    if (oldest != measuredRevision) {
+      measuredRevision = oldest;
+      measuredBytes = state.log().at(oldest).events().stream().mapToLong(Event::weightBytes).sum();
+    }
+    return state.usedBytes() + measuredBytes;
   }
 
   @Override
