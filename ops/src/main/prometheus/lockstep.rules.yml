@@ -177,12 +177,12 @@ groups:
 
       # Only the leader counts, because a node that is cut off reports an old state.
       - alert: LockstepDeadlock
-        expr: max by (namespace, job, cycle) (lockstep_lock_deadlock_waiters and on (namespace, job, instance) lockstep_raft_role == 3) > 0
+        expr: max by (namespace, job) (lockstep_lock_deadlock_waiters and on (namespace, job, instance) lockstep_raft_role == 3) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: 'Deadlock in {{ $labels.job }}: {{ or $labels.cycle "further cycles" }}'
+          summary: 'Deadlock in {{ $labels.job }}: lockstep status shows its cycle'
           runbook: docs/how-to/respond-to-alerts.md#lockstepdeadlock
 
       - alert: LockstepHolderOverdue

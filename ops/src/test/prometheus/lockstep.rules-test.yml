@@ -266,16 +266,16 @@ tests:
     interval: 30s
     input_series:
       - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x30' }
-      - { series: 'lockstep_lock_deadlock_waiters{cycle="x holds l and waits for l", job="a", instance="n1"}', values: '2x30' }
-      - { series: 'lockstep_lock_deadlock_waiters{cycle="x holds l and waits for l", job="a", instance="n2"}', values: '9x30' }
+      - { series: 'lockstep_lock_deadlock_waiters{job="a", instance="n1"}', values: '2x30' }
+      - { series: 'lockstep_lock_deadlock_waiters{job="a", instance="n2"}', values: '9x30' }
     alert_rule_test:
       - { eval_time: 30s, alertname: LockstepDeadlock }
       - eval_time: 2m
         alertname: LockstepDeadlock
         exp_alerts:
-          - exp_labels: { severity: warning, job: a, cycle: x holds l and waits for l }
+          - exp_labels: { severity: warning, job: a }
             exp_annotations:
-              summary: 'Deadlock in a: x holds l and waits for l'
+              summary: 'Deadlock in a: lockstep status shows its cycle'
               runbook: docs/how-to/respond-to-alerts.md#lockstepdeadlock
 
   - name: LockstepHolderOverdue follows the leader's view

@@ -1,6 +1,5 @@
 package io.lockstep.ops.metrics;
 
-import io.lockstep.frontend.request.CycleText;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.LockName;
@@ -14,9 +13,7 @@ import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.Bytes;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,21 +27,18 @@ import java.util.function.Supplier;
 public final class LockProblemMeters {
   static final List<ObjectKind> KINDS =
       List.of(ObjectKind.LOCK, ObjectKind.ELECTION, ObjectKind.SEMAPHORE, ObjectKind.ONCE);
-  private static final int NAMED_CYCLES_MAX = 5;
-  private static final int CYCLE_CHARS_MAX = 500;
 
   private final MeterRegistry registry;
   private final LockSeries<Tags> series;
-  private final MultiGauge cycles;
   private final JobMeters jobs;
   private volatile Map<Tags, Long> values = Map.of();
+  private volatile int deadlockedWaiters;
 
   private LockProblemMeters(MeterRegistry registry, List<String> prefixes) {
     this.registry = registry;
-    cycles =
-        MultiGauge.builder("lockstep.lock.deadlock.waiters")
-            .description("Waiters in the cycle of a deadlock")
-            .register(registry);
+    Gauge.builder("lockstep.lock.deadlock.waiters", () -> deadlockedWaiters)
+        .description("Waiters in the cycles of deadlocks")
+        .register(registry);
     series = new LockSeries<>(KINDS, prefixes, this::register);
     jobs = new JobMeters(registry, series);
   }
@@ -101,20 +95,7 @@ public final class LockProblemMeters {
     }
     jobs.update(view, wallMillis, (tags, problem) -> count(found, tags, problem));
     values = found;
-    nameCycles(deadlocks);
-  }
-
-  /** The row without a text is always there, so that the metric exists without a deadlock. */
-  private void nameCycles(List<Cycle> deadlocks) {
-    Map<String, Integer> waiters = new HashMap<>(Map.of("", 0));
-    for (Cycle cycle : deadlocks) {
-      String text = waiters.size() > NAMED_CYCLES_MAX ? "" : CycleText.of(cycle, name -> true);
-      int[] kept = text.codePoints().limit(CYCLE_CHARS_MAX).toArray();
-      waiters.merge(new String(kept, 0, kept.length), cycle.length(), Integer::sum);
-    }
-    List<MultiGauge.Row<?>> rows = new ArrayList<>();
-    waiters.forEach((text, count) -> rows.add(MultiGauge.Row.of(Tags.of("cycle", text), count)));
-    cycles.register(rows, true);
+    deadlockedWaiters = deadlocks.stream().mapToInt(Cycle::length).sum();
   }
 
   private Tags tagsOf(LockName name) {

@@ -6,6 +6,7 @@ import static io.lockstep.kv.Intents.search;
 import static io.lockstep.kv.TestMachine.b;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.TestMachine;
 import io.lockstep.kv.command.Command;
@@ -123,13 +124,14 @@ class LockMetersTest {
   }
 
   @Test
-  void deadlockIsNamedUntilItEnds() {
+  void deadlockIsCountedWithoutNamesUntilItEnds() {
     LockGranted grant = cluster.apply(LockGranted.class, request("l", "o"));
     cluster.apply(request("l", "o").with(holding(false, List.of(grant))));
     assertEquals(List.of("deadlock"), problems());
-    assertEquals(1, value("lock_deadlock_waiters", "cycle=\"o holds l and waits for l\""));
-    cluster.apply(TestMachine.release("l", grant.token()));
+    assertTrue(metrics.text().contains("\nlockstep_lock_deadlock_waiters 1.0\n"));
     assertFalse(metrics.text().contains("o holds l"));
+    cluster.apply(TestMachine.release("l", grant.token()));
+    assertTrue(metrics.text().contains("\nlockstep_lock_deadlock_waiters 0.0\n"));
   }
 
   @Test
