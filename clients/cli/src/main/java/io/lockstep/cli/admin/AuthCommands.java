@@ -79,8 +79,8 @@ public final class AuthCommands {
         paramLabel = "MODE",
         description =
             "off allows every request. observe allows them too, but lists those without permission."
-                + " enforce refuses those. trust-loopback refuses them too, except from a client"
-                + " without credentials at a loopback port without TLS.")
+                + " enforce refuses those. trust-loopback refuses them too, except from root or"
+                + " the node's user, without credentials, at a loopback port without TLS.")
     Mode mode = Mode.OFF;
 
     @Override

@@ -8,7 +8,6 @@ import io.lockstep.cli.common.SmallFiles;
 import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.client.Json;
-import io.lockstep.client.LockstepException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,7 +91,8 @@ public final class RoleCommands {
         description =
             "A permission; repeatable. KIND is key, lock, semaphore, election,"
                 + " sequence, worker, fence, latch, once, shard, tree, lease, cluster, backup or"
-                + " user. VERBS are read, write and admin, separated by commas. A NAME"
+                + " user. The KIND app stands for key to shard, and with write also for leases."
+                + " VERBS are read, write and admin, separated by commas. A NAME"
                 + " that ends with * is a prefix. For the tree, /app/* covers the node"
                 + " /app and all below it. Default: all names.")
     List<String> allowed = new ArrayList<>();
@@ -111,27 +111,10 @@ public final class RoleCommands {
         throw CommandException.usage("the role needs permissions: give --allow or --file");
       }
       Json wanted = file == null ? Json.object().put("permissions", Json.array()) : read(file);
-      allowed.forEach(text -> wanted.get("permissions").add(Permissions.parse(text)));
-      Json role = store(wanted);
+      allowed.forEach(text -> Permissions.parse(text).forEach(wanted.get("permissions")::add));
+      Json role = put(path(ROLES, name), wanted);
       output().result(role, table(List.of(role)));
       return ExitStatus.OK;
-    }
-
-    /** Further fields of a file come from a newer node, or are notes of its author. */
-    private Json store(Json role) {
-      try {
-        return put(path(ROLES, name), role);
-      } catch (LockstepException e) {
-        List<String> further =
-            role.fields().keySet().stream().filter(field -> !field.equals("permissions")).toList();
-        if (!e.code().equals("unknown-field") || further.isEmpty()) {
-          throw e;
-        }
-        output()
-            .warn(
-                "the node refuses a field of the file: leaving out " + String.join(", ", further));
-        return store(Json.object().put("permissions", role.get("permissions")));
-      }
     }
 
     private static Json read(Path file) throws IOException {

@@ -7,10 +7,40 @@ import java.util.Locale;
 
 /** Converts permissions between the command line and the HTTP API. */
 public final class Permissions {
+  /** The kinds of objects that an application names, for which the kind {@code app} stands. */
+  private static final List<String> OF_APPLICATION =
+      List.of(
+          "key",
+          "lock",
+          "semaphore",
+          "election",
+          "sequence",
+          "worker",
+          "fence",
+          "latch",
+          "once",
+          "shard");
+
   private Permissions() {}
 
-  /** Parses {@code KIND:VERBS[:NAME]}. The cluster checks the kind and the verbs. */
-  public static Json parse(String text) {
+  /**
+   * Parses {@code KIND:VERBS[:NAME]}. The kind {@code app} gives a permission for each kind that
+   * applications use, and with {@code write} also for leases. The cluster checks kinds and verbs.
+   */
+  public static List<Json> parse(String text) {
+    Json given = parseOne(text);
+    if (!given.text("on").equals("app")) {
+      return List.of(given);
+    }
+    List<Json> permissions = new ArrayList<>();
+    OF_APPLICATION.forEach(kind -> permissions.add(parseOne(text).put("on", kind)));
+    if (given.list("may").stream().anyMatch(verb -> verb.asText().equals("write"))) {
+      permissions.add(parseOne("lease:write"));
+    }
+    return permissions;
+  }
+
+  private static Json parseOne(String text) {
     String[] parts = text.split(":", 3);
     if (parts.length < 2) {
       throw CommandException.usage(
