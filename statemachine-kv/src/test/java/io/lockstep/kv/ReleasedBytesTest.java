@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.CommandTraits.Effect;
+import io.lockstep.kv.command.GrantChange;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.QuotaExemption;
 import io.lockstep.kv.command.RequestCodec;
@@ -88,7 +89,8 @@ class ReleasedBytesTest {
             traits.level(),
             traits.level() >= Level.TENTH ? traits.effect() : releasedEffectOf(command),
             traits.enforcement(),
-            traits.owned() != null,
+            // The owner of a grant counts only from level 11 on.
+            traits.owned() != null && !(traits.owned() instanceof GrantChange),
             traits.budget().getClass().getSimpleName(),
             traits.allowsParts());
   }

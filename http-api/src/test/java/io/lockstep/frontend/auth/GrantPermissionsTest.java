@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Every user with {@code write} can release a grant or have it signed, not only its holder. */
+/** Every user with {@code write} can have a grant signed, but only its owner can release it. */
 class GrantPermissionsTest {
   @RegisterExtension static final LoneNode LONE = LoneNode.standard();
 
@@ -57,18 +57,24 @@ class GrantPermissionsTest {
     return post(path, body, writer);
   }
 
+  /** Asserts that the writer is refused, and returns the response to the holder. */
+  private static JsonNode postAsHolderOnly(String path, String body) throws IOException {
+    assertEquals(403, LONE.http().post(path, body.replace('\'', '"'), writer).status());
+    return post(path, body, holder);
+  }
+
   @Test
-  void otherWriterHasALockSignedAndReleasesIt() throws IOException {
+  void otherWriterHasALockSignedButCannotReleaseIt() throws IOException {
     JsonNode token = post("/v1/locks/a:acquire", "{'ttl':'60s'}", holder).get("token");
 
     JsonNode renewed = postAsOthers("/v1/locks/a:renew", "{'token':" + token + ",'signed':true}");
     assertTrue(renewed.path("grant").isTextual(), renewed::toString);
-    postAsOthers("/v1/locks/a:release", "{'token':" + token + "}");
+    postAsHolderOnly("/v1/locks/a:release", "{'token':" + token + "}");
     assertEquals("free", LONE.http().get("/v1/locks/a", reader).json().get("state").asText());
   }
 
   @Test
-  void otherWriterHasAShardSignedAndReleasesIt() throws IOException {
+  void otherWriterHasAShardSignedButCannotReleaseIt() throws IOException {
     post("/v1/shards/g:join", "{'count':2,'worker':'a','ttl':'60s'}", holder);
     post("/v1/shards/g:join", "{'count':2,'worker':'b','ttl':'60s'}", holder);
     JsonNode group = LONE.http().get("/v1/shards/g?worker=a", writer).json();
@@ -78,13 +84,12 @@ class GrantPermissionsTest {
     JsonNode signed = postAsOthers("/v1/shards/g:sign", "{'lease':" + lease + ",'shard':1}");
     assertTrue(signed.path("grant").isTextual(), signed::toString);
     String release = "{'lease':" + lease + ",'shards':[{'shard':1,'token':" + token + "}]}";
-    assertEquals(1, postAsOthers("/v1/shards/g:release", release).get("released").asInt());
+    assertEquals(1, postAsHolderOnly("/v1/shards/g:release", release).get("released").asInt());
   }
 
   @Test
   void manualSaysSo() throws IOException {
-    String sentence =
-        "Every user with `write` on a lock or group can release its grant or have it signed";
+    String sentence = "Every user with `write` on a lock or group can have its grant signed";
     assertTrue(
         Files.readString(Path.of("../docs/reference/http-api.md")).contains(sentence),
         "http-api.md must say: " + sentence);

@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.GrantChange;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
@@ -82,7 +83,21 @@ public final class Authorization {
     return switch (CommandTraits.of(command).owned()) {
       case null -> missingNeed(command);
       case Renew renew -> missingToRenew(command, renew.renewals());
-      case RenewWithTtl renew -> missingToRenew(command, List.of(renew.renewal()));
+      case RenewWithTtl renew -> {
+        Need missing = missingToRenew(command, List.of(renew.renewal()));
+        yield missing != null ? missing : leases.missingToChange(renew.name(), renew.grant());
+      }
+      case Command.LockRelease _,
+          Command.ReleaseAfter _,
+          Command.CancelWait _,
+          Command.Proclaim _,
+          Command.Transfer _,
+          Command.FinishOnce _,
+          Command.ReleaseShards _,
+          Command.GiveBackShards _ -> {
+        Need missing = missingNeed(command);
+        yield missing != null ? missing : leases.missingToChange((GrantChange) command);
+      }
       case DeleteGroup(Bytes group) -> mayDeleteOwnGroup(group) ? null : missingNeed(command);
     };
   }

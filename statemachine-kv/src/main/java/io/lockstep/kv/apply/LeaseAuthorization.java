@@ -1,6 +1,9 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.access.Rights;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.GrantChange;
+import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.GrantReference.ByLease;
 import io.lockstep.kv.command.GrantReference.ByToken;
 import io.lockstep.kv.command.KeyRange;
@@ -19,6 +22,7 @@ import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.LatchOnceTable;
+import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.work.WorkMeter;
@@ -87,6 +91,48 @@ final class LeaseAuthorization {
     Need missing = missingOnContents(lease);
     // Only the owner may learn the names on the lease.
     return missing == null || isOwner(lease) ? missing : new Need.OnLease(id, Verb.WRITE);
+  }
+
+  /** The permission that the client lacks because the grant is another user's, or null. */
+  @Nullable Need missingToChange(GrantChange change) {
+    return switch (change) {
+      case Command.LockRelease release -> missingToChange(release.name(), release.grant());
+      case Command.ReleaseAfter release -> missingToChange(release.name(), release.grant());
+      case Command.Proclaim proclaim -> missingToChange(proclaim.name(), proclaim.claim());
+      case Command.Transfer transfer -> missingToChange(transfer.name(), transfer.claim());
+      case Command.CancelWait cancel -> {
+        Lock lock = cancel.keepGrant() ? null : state.locks().get(cancel.name());
+        Grant grant = lock == null ? null : lock.grants().get(cancel.ticket());
+        yield grant == null ? null : missingToChange(cancel.name(), new ByLease(grant.lease()));
+      }
+      case Command.FinishOnce(Bytes name, long token) -> {
+        OncePeriods once = state.latchesAndPeriods().once(name);
+        Bytes period = once.periodOfClaim(token);
+        LeaseId lease = period == null ? null : once.running().require(period).lease();
+        yield unlessOwner(lease, ObjectKind.ONCE, name);
+      }
+      case Command.ReleaseShards release ->
+          unlessOwner(release.lease(), ObjectKind.SHARD, release.group());
+      case Command.GiveBackShards give -> unlessOwner(give.lease(), ObjectKind.SHARD, give.group());
+    };
+  }
+
+  /** As {@link #missingToChange(GrantChange)}, for a lock, an election or a semaphore. */
+  @Nullable Need missingToChange(LockName name, GrantReference grant) {
+    LeaseId lease = leaseBehind(new Renewal.OfGrant(name, grant));
+    return unlessOwner(lease, ObjectKind.of(name.kind()), name.text());
+  }
+
+  /** A lease of another user needs {@code admin} on the object, or on all leases. */
+  private @Nullable Need unlessOwner(@Nullable LeaseId id, ObjectKind kind, Bytes name) {
+    Lease lease = id == null || state.level() < Level.ELEVENTH ? null : state.leases().get(id);
+    boolean isAllowed =
+        lease == null
+            || owner(lease) == null
+            || isOwner(lease)
+            || allowsLeases(Verb.ADMIN)
+            || rights.allows(kind, Verb.ADMIN, name);
+    return isAllowed ? null : new Need.OnName(kind, Verb.ADMIN, name);
   }
 
   /** The lease of the key or the grant that {@code renewal} names; null if there is none. */

@@ -277,7 +277,8 @@ public sealed interface Command {
   }
 
   /** Releases a lock, permits of a semaphore, or the leadership of an election. Idempotent. */
-  record LockRelease(LockName name, GrantReference grant) implements Command, Inspected {
+  record LockRelease(LockName name, GrantReference grant)
+      implements Command, Inspected, GrantChange {
     /** Releases a lock. */
     public LockRelease(Bytes name, GrantReference grant) {
       this(LockName.lock(name), grant);
@@ -288,7 +289,8 @@ public sealed interface Command {
    * Releases a grant after a delay, or at the end of its lease if that comes first. Later renewals
    * do not postpone the release. The lease must have been created for the grant. Idempotent.
    */
-  record ReleaseAfter(LockName name, GrantReference grant, long delayMillis) implements Command {}
+  record ReleaseAfter(LockName name, GrantReference grant, long delayMillis)
+      implements Command, GrantChange {}
 
   /**
    * Gives the lease of a grant a new TTL, and renews it. The lease must have been created for the
@@ -311,7 +313,7 @@ public sealed interface Command {
    *     to a retry. If false, the grant is released
    */
   record CancelWait(LockName name, TicketId ticket, boolean keepGrant, @Nullable Long request)
-      implements Command {
+      implements Command, GrantChange {
     /** Cancels all requests of the ticket, or releases its grant. */
     public CancelWait(LockName name, TicketId ticket) {
       this(name, ticket, false, null);
@@ -348,7 +350,8 @@ public sealed interface Command {
   }
 
   /** Replaces the value that the winner of an election publishes. */
-  record Proclaim(LockName name, GrantReference claim, Bytes value) implements Command {}
+  record Proclaim(LockName name, GrantReference claim, Bytes value)
+      implements Command, GrantChange {}
 
   /**
    * Transfers the leadership of an election to a candidate.
@@ -356,7 +359,7 @@ public sealed interface Command {
    * @param to the owner that the candidate named in its request; if several candidates have this
    *     owner, the first eligible one in the queue wins
    */
-  record Transfer(LockName name, GrantReference claim, String to) implements Command {}
+  record Transfer(LockName name, GrantReference claim, String to) implements Command, GrantChange {}
 
   /**
    * Reports that a node which waits on behalf of clients is alive. If a node is silent for {@link
@@ -524,7 +527,7 @@ public sealed interface Command {
    * until the state forgets it. The state remembers at most {@code OncePeriods.DONE_MAX} finished
    * periods per name. Idempotent.
    */
-  record FinishOnce(Bytes name, long token) implements OfLatchesAndPeriods {}
+  record FinishOnce(Bytes name, long token) implements OfLatchesAndPeriods, GrantChange {}
 
   /** Lets all finished periods of a name be claimed again. Refused while one is claimed. */
   record RemoveOnce(Bytes name) implements OfLatchesAndPeriods {}
@@ -664,7 +667,8 @@ public sealed interface Command {
       implements OfShards {}
 
   /** Releases moving shards. Skips those that the lease does not hold under the given token. */
-  record ReleaseShards(Bytes group, LeaseId lease, List<ShardToken> shards) implements OfShards {
+  record ReleaseShards(Bytes group, LeaseId lease, List<ShardToken> shards)
+      implements OfShards, GrantChange {
     public ReleaseShards {
       shards = List.copyOf(shards);
     }
@@ -694,7 +698,8 @@ public sealed interface Command {
    * Reports shards whose tasks keep failing. Skips those that the lease does not hold under the
    * given token.
    */
-  record GiveBackShards(Bytes group, LeaseId lease, List<FailedShard> shards) implements OfShards {
+  record GiveBackShards(Bytes group, LeaseId lease, List<FailedShard> shards)
+      implements OfShards, GrantChange {
     public GiveBackShards {
       shards = List.copyOf(shards);
     }

@@ -152,11 +152,11 @@ public record CommandTraits(
           row(formatOf(c), FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN)
               .from(SIXTH, !c.intent().isNone());
       case Command.LockRelease c ->
-          row(formatOf(c.name()), FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, c, PLAIN);
+          row(formatOf(c.name()), FIRST, RENEW, RELEASES, BY_MODE, c, EXEMPT, c, PLAIN);
       case Command.CancelWait c ->
-          row(formatOf(c), FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case Command.ReleaseAfter _ ->
-          row(13, THIRD, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+          row(formatOf(c), FIRST, RENEW, RELEASES, BY_MODE, c, EXEMPT, DIRECT, PLAIN);
+      case Command.ReleaseAfter c ->
+          row(13, THIRD, RENEW, RELEASES, BY_MODE, c, EXEMPT, DIRECT, PLAIN);
       case Command.RenewWithTtl c ->
           row(13, THIRD, RENEW, RENEWS, BY_MODE, c, REFUSED, DIRECT, PLAIN);
       case Command.ConfirmWaiter _ ->
@@ -164,10 +164,8 @@ public record CommandTraits(
       case Command.LockForce c ->
           row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, budgetOf(c), DIRECT, PLAIN)
               .from(TENTH, c.lease() != null);
-      case Command.Transfer _ ->
-          row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
-      case Command.Proclaim _ ->
-          row(3, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Command.Transfer c -> row(3, FIRST, RENEW, RELEASES, BY_MODE, c, EXEMPT, DIRECT, PLAIN);
+      case Command.Proclaim c -> row(3, FIRST, WRITE, GROWS, BY_MODE, c, REFUSED, DIRECT, PLAIN);
       case Command.BreakDeadlock _ ->
           row(16, SIXTH, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
     };
@@ -252,8 +250,8 @@ public record CommandTraits(
           row(9, FIRST, ACQUIRE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
               .from(SIXTH, c.maxHoldMillis() > 0)
               .from(TENTH, c.lengthMillis() > 0);
-      case Command.FinishOnce _ ->
-          row(3, FIRST, RENEW, RELEASES, BY_MODE, NO_OWNER, EXEMPT, DIRECT, PLAIN);
+      case Command.FinishOnce c ->
+          row(3, FIRST, RENEW, RELEASES, BY_MODE, c, EXEMPT, DIRECT, PLAIN);
       case Command.ReopenPeriod _ ->
           row(18, EIGHTH, REMOVE, DELETES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.RemoveOnce _ ->
@@ -277,14 +275,14 @@ public record CommandTraits(
       case Command.ResizeGroup c ->
           row(14, FOURTH, WRITE, CONFIGURES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c)
               .from(TENTH, !c.keepsTasks() || c.ifCount() > 0);
-      case Command.ReleaseShards _ ->
-          row(14, FOURTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Command.ReleaseShards c ->
+          row(14, FOURTH, RENEW, RELEASES, BY_MODE, c, REFUSED, DIRECT, PLAIN);
       case Command.RemoveWorker c ->
           row(14, FOURTH, RENEW, RELEASES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
       case Command.DeleteGroup c ->
           row(14, FOURTH, REMOVE, DELETES, BY_MODE, c, REFUSED, DIRECT, PLAIN);
-      case Command.GiveBackShards _ ->
-          row(15, FIFTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+      case Command.GiveBackShards c ->
+          row(15, FIFTH, WRITE, GROWS, BY_MODE, c, REFUSED, DIRECT, PLAIN);
       // Quotas can refuse a cancellation, so that no client fills the history by alternating.
       case Command.DrainWorkers c when c.cancel() ->
           row(15, FIFTH, WRITE, CONFIGURES, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);

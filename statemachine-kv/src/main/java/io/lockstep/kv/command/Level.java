@@ -66,7 +66,7 @@ public final class Level {
 
   /**
    * The rules that no release has yet, so they may still change. A wall time that was set back and
-   * is corrected ages no token.
+   * is corrected ages no token. Only the owner of a grant ends or changes it.
    */
   public static final int ELEVENTH = 11;
 

@@ -18,8 +18,8 @@ public record Principal(String user, String token) {
   public static final Principal ANONYMOUS = new Principal("anonymous", "");
 
   /**
-   * A client without credentials at a port that has no TLS and listens only on loopback. It is the
-   * user {@code anonymous}, and differs only in {@link AuthMode#TRUST_LOOPBACK}.
+   * Root or the node's user, without credentials, at a loopback port without TLS. It is the user
+   * {@code anonymous}, and differs only in {@link AuthMode#TRUST_LOOPBACK}.
    */
   public static final Principal LOOPBACK = new Principal(ANONYMOUS.user(), "loopback");
 

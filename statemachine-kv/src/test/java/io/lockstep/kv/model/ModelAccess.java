@@ -21,6 +21,7 @@ import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Failure.ReservedName;
 import io.lockstep.kv.command.Failure.TooManyAccessNames;
 import io.lockstep.kv.command.FirstOutcome;
+import io.lockstep.kv.command.GrantChange;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Need;
@@ -290,7 +291,11 @@ public final class ModelAccess {
       }
     }
     if (command instanceof Command.RenewWithTtl renew) {
-      return leases.missing(renew.renewal());
+      Need missing = leases.missing(renew.renewal());
+      return missing != null ? missing : leases.missingOnGrant(renew.name(), renew.grant());
+    }
+    if (command instanceof GrantChange change) {
+      return leases.missingOnGrant(change);
     }
     List<Renewal> renewals = command instanceof Command.Renew renew ? renew.renewals() : List.of();
     return renewals.stream().map(leases::missing).filter(Objects::nonNull).findFirst().orElse(null);

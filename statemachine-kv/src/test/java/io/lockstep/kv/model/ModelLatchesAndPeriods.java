@@ -201,6 +201,13 @@ public final class ModelLatchesAndPeriods {
     return nameClaimedBy(lease).isPresent();
   }
 
+  Optional<LeaseId> leaseOfClaim(Bytes name, long token) {
+    return periods.stream()
+        .filter(claimed -> !claimed.done && claimed.name.equals(name) && claimed.token == token)
+        .map(claimed -> claimed.lease)
+        .findFirst();
+  }
+
   Optional<Bytes> nameClaimedBy(LeaseId lease) {
     return periods.stream()
         .filter(claimed -> !claimed.done && claimed.lease.equals(lease))

@@ -1,5 +1,7 @@
 package io.lockstep.kv.model;
 
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.GrantChange;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.GrantReference.ByToken;
 import io.lockstep.kv.command.KeyRecord;
@@ -70,6 +72,45 @@ final class ModelLeaseAccess {
     Need missing = firstMissing(contents(lease));
     boolean isOwner = user.equals(model.access.owner(lease));
     return missing == null || isOwner ? missing : new Need.OnLease(lease, Verb.WRITE);
+  }
+
+  /** Only the owner of its lease, or an administrator, ends or changes a grant. */
+  @Nullable Need missingOnGrant(GrantChange change) {
+    return switch (change) {
+      case Command.LockRelease release -> missingOnGrant(release.name(), release.grant());
+      case Command.ReleaseAfter release -> missingOnGrant(release.name(), release.grant());
+      case Command.Proclaim proclaim -> missingOnGrant(proclaim.name(), proclaim.claim());
+      case Command.Transfer transfer -> missingOnGrant(transfer.name(), transfer.claim());
+      case Command.CancelWait cancel -> {
+        ModelLocks.Lock lock = model.locks.byName.get(cancel.name());
+        ModelLocks.Grant grant =
+            lock == null ? null : lock.find(one -> one.ticket().equals(cancel.ticket()));
+        yield grant == null || cancel.keepGrant()
+            ? null
+            : ofOtherUser(grant.lease(), Need.onLock(Verb.ADMIN, cancel.name()));
+      }
+      case Command.FinishOnce(Bytes name, long token) ->
+          ofOtherUser(
+              model.latchesAndPeriods.leaseOfClaim(name, token).orElse(null),
+              new Need.OnName(ObjectKind.ONCE, Verb.ADMIN, name));
+      case Command.ReleaseShards(Bytes group, LeaseId lease, var _) ->
+          ofOtherUser(lease, new Need.OnName(ObjectKind.SHARD, Verb.ADMIN, group));
+      case Command.GiveBackShards(Bytes group, LeaseId lease, var _) ->
+          ofOtherUser(lease, new Need.OnName(ObjectKind.SHARD, Verb.ADMIN, group));
+    };
+  }
+
+  @Nullable Need missingOnGrant(LockName name, GrantReference grant) {
+    return ofOtherUser(leaseOf(model.locks.byName.get(name), grant), Need.onLock(Verb.ADMIN, name));
+  }
+
+  private @Nullable Need ofOtherUser(@Nullable LeaseId lease, Need admin) {
+    if (model.level < 11 || lease == null || model.leases.get(lease) == null) {
+      return null;
+    }
+    String owner = model.access.owner(lease);
+    boolean isAdmin = has(admin) || has(Need.on(ObjectKind.LEASE, Verb.ADMIN));
+    return owner == null || owner.equals(user) || isAdmin ? null : admin;
   }
 
   private static @Nullable LeaseId leaseOf(
