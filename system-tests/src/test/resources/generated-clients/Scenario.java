@@ -28,7 +28,7 @@ public final class Scenario {
     Long token = grant.getToken();
     print("acquired", grant.getName(), token);
     Problem busy = refused(locks.acquireLock(name)::execute);
-    print("refused", busy.getStatus(), busy.getCode(), busy.getHolder().getToken());
+    print("refused", busy.getStatus(), busy.getCode(), busy.getHolder().getSinceRevision());
     print("read", locks.getLock(name).execute().getToken());
     print("renewed", locks.renewLock(name, new RenewLock().token(token)).execute().getTtlMs());
 

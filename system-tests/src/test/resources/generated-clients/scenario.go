@@ -38,7 +38,7 @@ func main() {
 	grant := must(locks.AcquireLock(ctx, name).Acquire(openapi.Acquire{Ttl: ttl}).Execute())
 	fmt.Println("acquired", grant.GetName(), grant.GetToken())
 	busy := refused(locks.AcquireLock(ctx, name).Acquire(openapi.Acquire{}).Execute())
-	fmt.Println("refused", busy.Status, busy.Code, busy.Holder.GetToken())
+	fmt.Println("refused", busy.Status, busy.Code, busy.Holder.GetSinceRevision())
 	fmt.Println("read", must(locks.GetLock(ctx, name).Execute()).GetToken())
 	renewal := openapi.RenewLock{Token: grant.Token}
 	fmt.Println("renewed", must(locks.RenewLock(ctx, name).RenewLock(renewal).Execute()).GetTtlMs())

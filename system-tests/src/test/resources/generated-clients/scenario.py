@@ -23,7 +23,7 @@ grant = locks.acquire_lock(name, acquire=api.Acquire(ttl="1h"))
 print("acquired", grant.name, grant.token)
 busy = refused(lambda: locks.acquire_lock(name))
 assert busy.holder
-print("refused", busy.status, busy.code, busy.holder.token)
+print("refused", busy.status, busy.code, busy.holder.since_revision)
 print("read", locks.get_lock(name).token)
 print("renewed", locks.renew_lock(name, api.RenewLock(token=grant.token)).ttl_ms)
 

@@ -24,7 +24,7 @@ async function main(basePath: string, accessToken: string, name: string): Promis
   const token = grant.token;
   print("acquired", grant.name, token);
   const busy = await refused(locks.acquireLock({ name }));
-  print("refused", busy.status, busy.code, busy.holder?.token);
+  print("refused", busy.status, busy.code, busy.holder?.sinceRevision);
   print("read", (await locks.getLock({ name })).token);
   print("renewed", (await locks.renewLock({ name, renewLock: { token } })).ttlMs);
 

@@ -6,7 +6,6 @@ import java.time.Instant;
 /** The problems of sequences, fences, worker ids, latches and once-per-period work. */
 final class IdProblems {
   private static final int CONFLICT = 409;
-  private static final int TOKEN_JSON_BYTES = 32;
 
   private IdProblems() {}
 
@@ -57,15 +56,12 @@ final class IdProblems {
       case Failure.NameNotFound none ->
           Problem.of(ProblemCode.NAME_NOT_FOUND, "nothing has this name: check the spelling");
       case Failure.NameInUse(long count, long retryAfter) -> inUse(count, retryAfter);
-      case Failure.StaleFence(long given, long current) -> {
-        JsonWriter seen = new JsonWriter(TOKEN_JSON_BYTES).begin().field("token", current).end();
-        yield Problem.of(
-                ProblemCode.STALE_TOKEN,
-                "the fence has accepted a newer token: stop writing, and acquire the lock again")
-            .withStatus(CONFLICT)
-            .with("given", given)
-            .with(new Problem.Member.Json("current", seen));
-      }
+      case Failure.StaleFence(long given, long _) ->
+          Problem.of(
+                  ProblemCode.STALE_TOKEN,
+                  "the fence has accepted a newer token: stop writing, and acquire the lock again")
+              .withStatus(CONFLICT)
+              .with("given", given);
     };
   }
 
@@ -93,14 +89,14 @@ final class IdProblems {
     return Problem.of(
             ProblemCode.PERIOD_RUNNING,
             "another client has claimed this period: retry later to take over if it fails")
-        .with("token", running.token())
+        .with("since_revision", running.token())
         .with("expires_in_ms", running.expiresInMillis())
         .retryAfter(running.expiresInMillis() + 1);
   }
 
   private static Problem periodDone(Failure.PeriodDone done) {
     return Problem.of(ProblemCode.PERIOD_DONE, "the work of this period is already done")
-        .with("token", done.token());
+        .with("since_revision", done.token());
   }
 
   private static Problem withDue(Problem problem, long dueMillis) {

@@ -159,12 +159,12 @@ public final class LockProblems {
             holder);
   }
 
+  /** Omits the fencing token, which a script that ignores the status would take for its own. */
   private static Problem withHolder(Problem problem, HolderInfo holder) {
     JsonWriter json =
         new JsonWriter(128)
             .begin()
             .field("owner", holder.owner())
-            .field("token", holder.token())
             .field("since_revision", holder.sinceRevision())
             .field("expires_in_ms", holder.expiresInMillis())
             .end();

@@ -346,7 +346,7 @@ public final class Problems {
       problem = problem.with(stale.kind().object().text(), stale.name().utf8());
     }
     problem = problem.with("given", stale.given());
-    JsonWriter current = new JsonWriter(32).begin().field("token", stale.current()).end();
+    JsonWriter current = new JsonWriter(32).begin().field("state", "held").end();
     return stale.current() == 0
         ? problem.with(new Problem.Member.Json("current", jsonNull()))
         : problem.with(new Problem.Member.Json("current", current));

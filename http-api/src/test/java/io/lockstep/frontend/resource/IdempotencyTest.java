@@ -217,7 +217,8 @@ class IdempotencyTest {
       for (String field : new String[] {"code", "title", "outcome", "reason", "queue_length"}) {
         assertEquals(first.get(field), problem.get(field), field);
       }
-      assertEquals(first.at("/holder/token"), problem.at("/holder/token"));
+      assertEquals(
+          first.requiredAt("/holder/since_revision"), problem.at("/holder/since_revision"));
     }
     JsonNode known = http.get("/v1/requests/k9").json();
     assertEquals("not_applied", known.get("outcome").asText(), known.toString());

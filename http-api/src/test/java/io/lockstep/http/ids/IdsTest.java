@@ -197,7 +197,7 @@ class IdsTest {
     LONE.http().post("/v1/fences/s3-bucket:advance", "{\"token\":60}");
     Response stale = LONE.http().post("/v1/fences/s3-bucket:advance", "{\"token\":47}");
     assertEquals(409, stale.status());
-    assertEquals(60, stale.json().get("current").get("token").asLong());
+    assertNull(stale.json().findValue("token"));
     assertEquals(60, LONE.http().get("/v1/fences/s3-bucket").json().get("token").asLong());
     assertEquals(200, LONE.http().get("/v1/problems/stale-token").status());
   }

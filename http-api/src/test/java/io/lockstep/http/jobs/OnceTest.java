@@ -2,6 +2,7 @@ package io.lockstep.http.jobs;
 
 import static io.lockstep.http.fixture.Row.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -61,6 +62,8 @@ class OnceTest {
     assertEquals(60_000, claimed.get("expires_in_ms").asInt());
     Response running = LONE.http().post("/v1/once/nightly:claim", body);
     assertEquals(423, running.status());
+    assertNull(running.json().findValue("token"));
+    assertEquals(claimed.get("token"), running.json().get("since_revision"));
     assertTrue(running.json().get("retry_after_ms").asLong() > 0, running.text());
     String lease = claimed.get("lease").asText();
     assertEquals(200, LONE.http().post("/v1/leases/" + lease + ":renew", "").status());
@@ -70,6 +73,7 @@ class OnceTest {
     Response done = LONE.http().post("/v1/once/nightly:claim", body);
     assertEquals(409, done.status());
     assertEquals("period-done", done.json().get("code").asText());
+    assertNull(done.json().findValue("token"));
     assertEquals("done", period().get("state").asText());
     assertEquals(claimed.get("token"), period().get("token"));
   }

@@ -62,7 +62,7 @@ class PeriodsOfAClockTest {
 
     at("11:00:00");
     JsonNode refusal = claim(423, HOURLY);
-    assertEquals(first.get("token"), refusal.get("token"));
+    assertEquals(first.get("token"), refusal.get("since_revision"));
     assertFalse(refusal.has("due"), "a client that waits would stay with it");
     assertEquals(1, http.get("/v1/jobs/a").json().at("/runs/0/refused").asInt());
 

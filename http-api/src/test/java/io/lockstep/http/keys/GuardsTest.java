@@ -2,6 +2,7 @@ package io.lockstep.http.keys;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -103,11 +104,12 @@ class GuardsTest {
     assertApplied(NODE.http().post("/v1/txn", transaction));
 
     endLease(first);
-    JsonNode second = kind.acquire("held", "");
+    kind.acquire("held", "");
     for (Response response : everyWrite(kind.guard("held", first))) {
       JsonNode problem = assertRefused("stale-token", response);
       assertEquals("held", problem.get(kind.field).asText());
-      assertEquals(second.get("token"), problem.get("current").get("token"));
+      assertEquals("held", problem.at("/current/state").asText());
+      assertNull(problem.findValue("token"));
       assertTrue(problem.get("detail").asText().contains(kind.header), response::text);
     }
     assertEquals(404, NODE.http().get("/v1/kv/each").status());

@@ -127,12 +127,12 @@ class TtlTest {
     assertEquals(200, touched.status(), touched.text());
     assertEquals(60_000, touched.json().get("expires_in_ms").asInt());
     http.post("/v1/locks/touching:release", "{\"token\":" + token + "}");
-    long next = http.post(acquire, "{\"ttl\":\"60s\"}").json().get("token").asLong();
+    assertEquals(200, http.post(acquire, "{\"ttl\":\"60s\"}").status());
     Response stale = http.post("/v1/touch/guarded", "", guard, "Idempotency-Key: late-touch");
     assertEquals(412, stale.status(), stale.text());
     assertEquals("stale-token", stale.json().get("code").asText());
     assertEquals("not_applied", stale.json().get("outcome").asText());
-    assertEquals(next, stale.json().get("current").get("token").asLong());
+    assertEquals("held", stale.json().at("/current/state").asText());
     Response again = http.post("/v1/touch/guarded", "", guard, "Idempotency-Key: late-touch");
     assertEquals(412, again.status(), again.text());
   }

@@ -2,6 +2,7 @@ package io.lockstep.http.locks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -136,7 +137,8 @@ class ElectionsTest {
     JsonNode won = win("t", "n1");
     Response refused = call("t", "campaign", "{\"value\":\"mine\"}");
     assertEquals(423, refused.status());
-    assertEquals(won.get("token"), refused.json().get("holder").get("token"));
+    assertEquals(won.get("token"), refused.json().at("/holder/since_revision"));
+    assertNull(refused.json().findValue("token"));
     Response proclaimed = call("t", "proclaim", "{\"token\":1,\"value\":\"mine\"}");
     assertEquals(409, proclaimed.status());
     assertEquals("not-holder", proclaimed.json().get("code").asText());

@@ -149,7 +149,7 @@ class ForceReleaseTest {
     assertEquals(first, again.json().get("token").asLong());
     Response other = http.delete(target + "&token=" + first);
     assertEquals(409, other.status());
-    assertEquals(second, other.json().get("holder").get("token").asLong());
+    assertEquals(second, other.json().at("/holder/since_revision").asLong());
     assertEquals(200, call("r", "renew", second).status());
   }
 

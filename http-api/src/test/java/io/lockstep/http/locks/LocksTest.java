@@ -86,7 +86,8 @@ class LocksTest {
     assertTrue(next > token, "tokens increase");
     JsonNode refused = http.post("/v1/locks/a:renew", "{\"token\":" + token + "}").json();
     assertEquals("not-holder", refused.get("code").asText());
-    assertEquals(next, refused.get("holder").get("token").asLong());
+    assertEquals(next, refused.at("/holder/since_revision").asLong());
+    assertNull(refused.findValue("token"));
   }
 
   @Test
@@ -98,7 +99,8 @@ class LocksTest {
     assertEquals("lock-held", problem.get("code").asText());
     assertEquals("held", problem.get("reason").asText());
     assertEquals("first", problem.get("holder").get("owner").asText());
-    assertEquals(token, problem.get("holder").get("token").asLong());
+    assertEquals(token, problem.at("/holder/since_revision").asLong());
+    assertNull(problem.findValue("token"));
     long retry = problem.get("retry_after_ms").asLong();
     assertTrue(retry > 5_000 && retry <= 10_001, "retry after " + retry);
     assertEquals((retry + 999) / 1_000, Long.parseLong(refused.header("Retry-After")));
@@ -289,7 +291,7 @@ class LocksTest {
     assertEquals(412, stale.status());
     assertEquals("stale-token", stale.json().get("code").asText());
     long current = next.json().get("token").asLong();
-    assertEquals(current, stale.json().get("current").get("token").asLong());
+    assertNull(stale.json().findValue("token"));
     assertEquals(200, putGuarded("e", current).status());
     Response lost = release("e", token);
     assertEquals(409, lost.status());
