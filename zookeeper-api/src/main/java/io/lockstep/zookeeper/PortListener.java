@@ -6,6 +6,7 @@ import io.lockstep.frontend.dispatch.Handshakes;
 import io.lockstep.frontend.server.HttpLoop;
 import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.frontend.tls.ClientPortTls;
+import io.lockstep.raft.os.LoopbackTrust;
 import io.lockstep.raft.peer.TcpKeepAlive;
 import io.lockstep.raft.vertx.VertxInternals;
 import io.lockstep.zookeeper.access.PortRules;
@@ -87,7 +88,11 @@ final class PortListener {
       wire.close();
       return;
     }
-    Peer peer = new Peer(remote.hostAddress(), remote.port(), local.port(), null, "", isLocal);
+    boolean isTrusted =
+        isLocal
+            && LoopbackTrust.ofPeer(channel.localAddress(), channel.remoteAddress())
+                == LoopbackTrust.Verdict.TRUSTED;
+    Peer peer = new Peer(remote.hostAddress(), remote.port(), local.port(), null, "", isTrusted);
     ClientPortTls portTls = tls;
     if (portTls == null) {
       accept(channel, wire, peer);

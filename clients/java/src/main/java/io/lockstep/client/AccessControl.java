@@ -19,8 +19,8 @@ public interface AccessControl {
     /** Nodes refuse them. */
     ENFORCE,
     /**
-     * Nodes refuse them, except from a client without credentials at a port that has no TLS and
-     * listens only on loopback. The mode of a new cluster.
+     * Nodes refuse them, except from root or the node's user, without credentials, at a port that
+     * has no TLS and listens only on loopback. The mode of a new cluster.
      */
     TRUST_LOOPBACK
   }

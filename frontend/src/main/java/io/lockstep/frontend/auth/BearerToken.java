@@ -39,6 +39,12 @@ public record BearerToken(String id, String secret) {
         : null;
   }
 
+  /** Whether the header has the scheme {@code Bearer}, or a text without a scheme. */
+  public static boolean isMeantAsToken(String header) {
+    String text = header.strip();
+    return textOf(text) != null || (!text.isEmpty() && !text.contains(" "));
+  }
+
   /** Creates a token with a random id and secret. */
   public static BearerToken create() {
     SecureRandom random = new SecureRandom();

@@ -18,7 +18,7 @@ public record Caller(
   public static final Caller ANONYMOUS =
       new Caller(Principal.ANONYMOUS, "none", null, Long.MAX_VALUE);
 
-  /** A client without credentials at a port that has no TLS and listens only on loopback. */
+  /** Root or the node's user, without credentials, at a loopback port without TLS. */
   public static final Caller LOOPBACK =
       new Caller(Principal.LOOPBACK, "none", null, Long.MAX_VALUE);
 

@@ -2,6 +2,7 @@ package io.lockstep.frontend.auth;
 
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.kv.KvView;
+import io.lockstep.raft.os.LoopbackTrust;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,9 @@ public final class FirstUserAdvice {
     }
     return BEGINNING
         + ", and trusts a client without credentials at most at a loopback port, without a proxy."
-        + " On a shared network, create a user and a token (docs/how-to/control-access.md). To let"
+        + " Even there, "
+        + LoopbackTrust.rule()
+        + ". On a shared network, create a user and a token (docs/how-to/control-access.md). To let"
         + " everybody who reaches this port do everything, run this on the node's machine: lockstep"
         + " auth mode off --socket "
         + socket;

@@ -1,5 +1,6 @@
 package io.lockstep.frontend.connection;
 
+import io.lockstep.raft.os.LoopbackTrust;
 import io.lockstep.raft.vertx.VertxInternals;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -36,6 +37,7 @@ public final class ClientSocket implements SendQueue {
   private boolean closeAnnounced;
   private boolean lingering;
   private @Nullable HttpServerRequest lastRequest;
+  private LoopbackTrust.@Nullable Verdict owner;
 
   /**
    * Wraps a new connection.
@@ -56,6 +58,15 @@ public final class ClientSocket implements SendQueue {
   /** The address of the client; empty for a Unix socket. */
   public String address() {
     return address;
+  }
+
+  /** Whether root or the node's user owns the other end. The first call asks the kernel. */
+  public boolean hasTrustedOwner() {
+    if (owner == null) {
+      Channel channel = handlerContext.channel();
+      owner = LoopbackTrust.ofPeer(channel.localAddress(), channel.remoteAddress());
+    }
+    return owner == LoopbackTrust.Verdict.TRUSTED;
   }
 
   /** Whether the socket uses TLS. */

@@ -1,6 +1,8 @@
 package io.lockstep.frontend.request;
 
 import io.vertx.core.http.HttpHeaders;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The names of headers, and constant header values. */
 public final class HeaderNames {
@@ -21,8 +23,13 @@ public final class HeaderNames {
       HttpHeaders.createOptimized("Idempotency-Replayed");
   public static final CharSequence LAST_EVENT_ID = HttpHeaders.createOptimized("Last-Event-ID");
   public static final CharSequence SEC_FETCH_SITE = HttpHeaders.createOptimized("Sec-Fetch-Site");
-  public static final CharSequence FORWARDED = HttpHeaders.createOptimized("Forwarded");
-  public static final CharSequence X_FORWARDED_FOR = HttpHeaders.createOptimized("X-Forwarded-For");
+
+  /** A request with one of these headers has come through a proxy. */
+  public static final List<CharSequence> OF_PROXIES =
+      Stream.of("Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Proto", "X-Real-IP")
+          .map(HttpHeaders::createOptimized)
+          .toList();
+
   public static final CharSequence NOSNIFF_NAME =
       HttpHeaders.createOptimized("X-Content-Type-Options");
   public static final CharSequence NOSNIFF = HttpHeaders.createOptimized("nosniff");

@@ -9,8 +9,10 @@ import io.lockstep.frontend.request.HeaderNames;
 import io.lockstep.frontend.request.Utf8;
 import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.User;
+import io.lockstep.raft.os.LoopbackTrust;
 import io.lockstep.service.Coordinator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +47,14 @@ public final class Authenticator {
     if (bearer != null && otherTokens != null) {
       return identify(otherTokens.verify(bearer, coordinator.wallMillis()));
     }
-    if (exchange.serverContext().isLocal() && !isForwarded(exchange)) {
-      return Caller.LOOPBACK;
+    if (exchange.serverContext().isLocal()
+        && !isForwarded(exchange)
+        && exchange.socket().hasTrustedOwner()) {
+      // A damaged auth token must not have more rights than the whole one.
+      boolean hasToken = header != null && BearerToken.isMeantAsToken(header);
+      return hasToken && coordinator.view().access().userCount() > 0
+          ? Caller.UNKNOWN
+          : Caller.LOOPBACK;
     }
     return exchange.client() instanceof ClientIdentity.Known known && known.namesUser()
         ? Caller.of(known.toPrincipal(), "certificate")
@@ -55,8 +63,12 @@ public final class Authenticator {
 
   /** Whether the request has come through a proxy, whose clients may be anywhere. */
   static boolean isForwarded(Exchange exchange) {
-    return exchange.header(HeaderNames.FORWARDED) != null
-        || exchange.header(HeaderNames.X_FORWARDED_FOR) != null;
+    for (CharSequence name : HeaderNames.OF_PROXIES) {
+      if (exchange.header(name) != null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static Caller identify(TokenVerifier.@Nullable Verdict verdict) {
@@ -90,7 +102,7 @@ public final class Authenticator {
   }
 
   /** Says why a client without a refused token is not known. */
-  static String whyUnknown(Exchange exchange) {
+  static String whyUnknown(Exchange exchange, KvView view) {
     Caller caller = exchange.identity().get();
     if (!caller.isAuthenticated()
         && exchange.client() instanceof ClientIdentity.Known known
@@ -103,6 +115,13 @@ public final class Authenticator {
       HttpLoop loop = exchange.loop();
       loop.log().client(exchange.address(), "was refused: " + reason, loop.sweptNanos());
       return reason;
+    }
+    if (caller.equals(Caller.ANONYMOUS)
+        && exchange.serverContext().isLocal()
+        && !isForwarded(exchange)
+        && view.access().mode() == AuthMode.TRUST_LOOPBACK) {
+      return "this request needs a user: send 'Authorization: Bearer TOKEN'. Otherwise, "
+          + LoopbackTrust.rule();
     }
     if (!caller.isAuthenticated() && exchange.serverContext().isPlainPort()) {
       return "at the plain port, this request needs a user: send 'Authorization: Bearer TOKEN',"

@@ -220,7 +220,7 @@ public final class RequestIdentity implements Supplier<Caller> {
     Problem problem =
         Problem.of(
             ProblemCode.UNAUTHENTICATED,
-            refusal != null ? refusal : Authenticator.whyUnknown(exchange));
+            refusal != null ? refusal : Authenticator.whyUnknown(exchange, view));
     // The token may have been valid at the first attempt, and this node does not know its user.
     boolean mayBeRetry = refusal != null && exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null;
     return mayBeRetry ? problem.withOutcome(RequestOutcome.UNKNOWN) : problem;
@@ -235,7 +235,7 @@ public final class RequestIdentity implements Supplier<Caller> {
     }
     boolean lacksUser = refusal.code() == ProblemCode.FORBIDDEN && !isKnown(view);
     return lacksUser
-        ? refusal.withDetail(refusal.detail() + "; " + Authenticator.whyUnknown(exchange))
+        ? refusal.withDetail(refusal.detail() + "; " + Authenticator.whyUnknown(exchange, view))
         : refusal;
   }
 

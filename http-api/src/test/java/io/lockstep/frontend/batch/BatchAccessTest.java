@@ -91,7 +91,7 @@ class BatchAccessTest {
 
     for (AuthMode mode : AuthMode.values()) {
       users.mode(mode);
-      for (String header : List.of("X-Forwarded-For: 192.0.2.1", "Forwarded: for=192.0.2.1")) {
+      for (String header : List.of("X-Forwarded-For: 192.0.2.1", "Via: 1.1 proxy")) {
         JsonNode refusal = http.post(Batch.PATH, batch, header, administrator).json();
         assertEquals("not-batchable", refusal.path("code").asText(), mode + " " + header);
         assertEquals("not_applied", refusal.path("outcome").asText());

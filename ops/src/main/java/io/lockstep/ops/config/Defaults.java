@@ -52,6 +52,7 @@ public final class Defaults implements IDefaultValueProvider {
           "LOCKSTEP_TEST_CONTROL",
           "LOCKSTEP_URL_FILE",
           "LOCKSTEP_TIMEOUT",
+          "LOCKSTEP_TRUST_LOCAL_USERS",
           "LOCKSTEP_HEAP",
           "LOCKSTEP_HOME",
           "LOCKSTEP_JAVA_OPTS",

@@ -2,6 +2,7 @@ package io.lockstep.ops.node;
 
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.raft.node.NodeClock;
+import io.lockstep.raft.os.CLibrary;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;

@@ -6,6 +6,7 @@ import io.lockstep.ops.config.NodeConfig.Join;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.raft.identity.JoinedCluster;
 import io.lockstep.raft.node.ThreadLoop;
+import io.lockstep.raft.os.LoopbackTrust;
 import io.lockstep.raft.peer.PeerOptions;
 import io.lockstep.raft.peer.PeerTransport;
 import io.lockstep.raft.storage.DataDirectory;
@@ -134,6 +135,8 @@ final class ClusterBootstrap {
   }
 
   private PeerTransport listen(@Nullable JoinedCluster joined) throws StartupException {
+    LoopbackTrust.trustAllWithoutOwners(
+        isForTestKit || "1".equals(System.getenv(LoopbackTrust.VARIABLE)));
     PeerOptions options = PeerOptions.of(config.peer(), KnownMembers.addresses(config, joined));
     if (isForTestKit) {
       // The wait protects a member whose data directory was emptied. This node never was a member.

@@ -3,6 +3,7 @@ package io.lockstep.ops.node;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.lockstep.ops.config.ErrorMessage;
+import io.lockstep.raft.os.CLibrary;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.ValueLayout;

@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.raft.os.CLibrary;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.FunctionDescriptor;

@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.raft.os.CLibrary;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;

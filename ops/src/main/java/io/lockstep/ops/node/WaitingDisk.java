@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.raft.os.CLibrary;
 import io.lockstep.raft.storage.Disk;
 import java.io.IOException;
 import java.io.InterruptedIOException;

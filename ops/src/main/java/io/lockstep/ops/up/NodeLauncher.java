@@ -1,5 +1,6 @@
 package io.lockstep.ops.up;
 
+import io.lockstep.raft.os.LoopbackTrust;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ record NodeLauncher(List<String> command, String shown, boolean isJar) {
   private ProcessBuilder builder(List<String> arguments) {
     ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
     builder.command().addAll(arguments);
+    builder.environment().put(LoopbackTrust.VARIABLE, "1");
     if (isJar) {
       String heap = builder.environment().remove("LOCKSTEP_HEAP");
       builder.command().add(1, heapOption(heap == null || heap.isBlank() ? "1g" : heap));
@@ -75,7 +77,8 @@ record NodeLauncher(List<String> command, String shown, boolean isJar) {
 
   /** The line that a user can paste into a shell. */
   String commandLine(List<String> arguments) {
-    return shown + " " + quote(arguments);
+    String trust = LoopbackTrust.knowsOwners() ? "" : LoopbackTrust.VARIABLE + "=1 ";
+    return trust + shown + " " + quote(arguments);
   }
 
   private static String quote(List<String> words) {

@@ -1,5 +1,6 @@
 package io.lockstep.ops.up;
 
+import io.lockstep.raft.os.LoopbackTrust;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -116,6 +117,10 @@ final class TrialCluster {
     String addresses = String.join(",", Stream.of(1, 2, 3).map(options::zooKeeperAddress).toList());
     String connect =
         options.zooKeeper() ? "ZooKeeper's clients connect to " + addresses + "\n" : "";
+    String trust =
+        LoopbackTrust.knowsOwners()
+            ? "Your programs and those of root need no credentials. Other users do."
+            : "Each user of this machine is trusted: the system cannot tell who owns a connection.";
     int port = options.basePort();
     out.print(
         """
@@ -129,9 +134,10 @@ final class TrialCluster {
           curl -N "$H/v1/watch/app/?prefix&initial=true"
 
         %sAny node answers: ports %s, %s, %s. Process ids are in %s/n1.pid and so on: kill one.
+        %s
         Ctrl-C stops all three.
         """
-            .formatted(leader, folder, port, connect, port, port + 1, port + 2, folder));
+            .formatted(leader, folder, port, connect, port, port + 1, port + 2, folder, trust));
   }
 
   private void reportEndedNodes() throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package io.lockstep.raft.peer;
 
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.ByteWriter;
+import io.lockstep.raft.os.LoopbackTrust;
 import io.lockstep.raft.peer.FrameReader.BadFrame;
 import io.lockstep.raft.peer.FrameReader.Frame;
 import io.lockstep.raft.peer.Hello.Purpose;
@@ -144,20 +145,21 @@ final class Dialer {
       return client
           .connect(SocketAddress.inetSocketAddress(target))
           .compose(
-              socket -> greet(current, socket),
+              socket -> greet(current, target, socket),
               failure -> {
                 record(notConnected(failure));
                 return next();
               });
     }
 
-    private Future<Answer> greet(PeerAddress current, NetSocket socket) {
+    private Future<Answer> greet(PeerAddress current, InetSocketAddress target, NetSocket socket) {
       Promise<Answer> answer = Promise.promise();
       Handshake handshake = new Handshake(peer, purpose, socket, answer);
       TcpKeepAlive.enable(socket);
       PeerTls tls = local.tls;
       if (tls == null) {
-        handshake.begin();
+        // The peer's end has no owner until it is accepted, nor after the peer has sent a refusal.
+        handshake.ifTrusted(LoopbackTrust.ofListener(target), handshake::begin);
       } else {
         tls.dial(socket).onSuccess(done -> handshake.begin()).onFailure(handshake::failed);
       }
@@ -226,6 +228,17 @@ final class Dialer {
       this.answer = answer;
     }
 
+    void ifTrusted(LoopbackTrust.Verdict verdict, Runnable next) {
+      switch (verdict) {
+        case TRUSTED -> next.run();
+        case UNTRUSTED -> giveUp(PeerUser.rejection());
+        case CLOSED -> {
+          finish(new Answer.Unreachable(peer + " closed its port during the handshake", true));
+          socket.close();
+        }
+      }
+    }
+
     void begin() {
       socket.handler(this::onBytes);
       socket.exceptionHandler(this::failed);
@@ -286,7 +299,12 @@ final class Dialer {
 
     private void onFrame(Frame frame) throws BadFrame {
       switch (frame.kind()) {
-        case HELLO -> onHello(Hello.decode(frame.payload()));
+        case HELLO -> {
+          Hello hello = Hello.decode(frame.payload());
+          ifTrusted(
+              local.tls == null ? PeerUser.of(socket) : LoopbackTrust.Verdict.TRUSTED,
+              () -> onHello(hello));
+        }
         case REFUSED -> {
           Rejection rejection = Rejection.decode(frame.payload());
           local.rejectedByPeer(rejection, peer);

@@ -7,6 +7,7 @@ import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.codec.MessageCodec;
 import io.lockstep.raft.identity.Introduction;
+import io.lockstep.raft.os.LoopbackTrust;
 import io.lockstep.raft.peer.FrameReader.BadFrame;
 import io.lockstep.raft.peer.FrameReader.Frame;
 import io.lockstep.raft.peer.Hello.Purpose;
@@ -155,7 +156,12 @@ final class IncomingConnection {
           throw new BadFrame(
               RejectionReason.UNEXPECTED, "received " + frame.kind() + " instead of HELLO");
         }
-        onHello(Hello.decode(frame.payload()));
+        Hello hello = Hello.decode(frame.payload());
+        switch (local.tls == null ? PeerUser.of(socket) : LoopbackTrust.Verdict.TRUSTED) {
+          case TRUSTED -> onHello(hello);
+          case UNTRUSTED -> reject(PeerUser.rejection());
+          case CLOSED -> close();
+        }
       }
       case State.Probed _ ->
           throw new BadFrame(

@@ -52,7 +52,9 @@ public enum RejectionReason {
   /** The certificate belongs to another member, to a user, or to another cluster. */
   WRONG_CERTIFICATE(22, "wrong-certificate"),
   /** One side uses TLS, and the other does not. */
-  PLAIN_TEXT(23, "plain-text");
+  PLAIN_TEXT(23, "plain-text"),
+  /** Without TLS, the process at the other end runs as neither root nor this node's user. */
+  OTHER_USER(24, "other-user");
 
   private final int code;
   private final String label;
@@ -95,7 +97,8 @@ public enum RejectionReason {
           UNCONFIRMED,
           UNTRUSTED_CERTIFICATE,
           WRONG_CERTIFICATE,
-          PLAIN_TEXT ->
+          PLAIN_TEXT,
+          OTHER_USER ->
           false;
     };
   }

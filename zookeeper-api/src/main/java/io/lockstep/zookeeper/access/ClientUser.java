@@ -31,7 +31,7 @@ public final class ClientUser {
    * Identifies a new connection.
    *
    * @param certificate null if the port has no TLS
-   * @param isLocal whether the port has no TLS and listens only on loopback
+   * @param isLocal whether root or the node's user has connected to a loopback port without TLS
    */
   public ClientUser(
       PortAccess port, String address, @Nullable ClientIdentity certificate, boolean isLocal) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param localPort the port to which it has connected
  * @param certificate the result of its TLS handshake; null if the port has no TLS
  * @param subject of its certificate; empty without one
- * @param isLocal whether the port has no TLS and listens only on loopback
+ * @param isLocal whether root or the node's user has connected to a loopback port without TLS
  */
 public record Peer(
     String host,

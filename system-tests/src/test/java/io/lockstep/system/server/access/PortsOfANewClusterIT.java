@@ -85,7 +85,14 @@ class PortsOfANewClusterIT {
   void loopbackPortsWithoutTlsTrustAllButProxies() throws IOException {
     cluster.startAll();
     RawHttpClient http = new RawHttpClient(node.clientPort);
-    for (String header : List.of("Forwarded: for=192.0.2.1", "x-forwarded-for: 127.0.0.1")) {
+    List<String> ofProxies =
+        List.of(
+            "Forwarded: for=192.0.2.1",
+            "Via: 1.1 proxy",
+            "x-forwarded-for: 127.0.0.1",
+            "X-Forwarded-Proto: https",
+            "X-Real-IP: 192.0.2.1");
+    for (String header : ofProxies) {
       askRoutes(http, Trust.NOTHING, header);
       askEtcd(http, Trust.NOTHING, header);
     }

@@ -1,4 +1,4 @@
-package io.lockstep.ops.node;
+package io.lockstep.raft.os;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -6,19 +6,21 @@ import java.lang.invoke.MethodHandle;
 import java.util.Optional;
 
 /** Finds functions of the C library. */
-final class CLibrary {
+public final class CLibrary {
+  private static final String ONLY_ON_LINUX = "epoll_create1";
+
   private CLibrary() {}
 
   /** Returns the function; empty if it is missing, or if this is not Linux. */
-  static Optional<MethodHandle> find(
+  public static Optional<MethodHandle> find(
       String name, FunctionDescriptor signature, Linker.Option... options) {
-    boolean isLinux = "Linux".equals(System.getProperty("os.name"));
+    boolean isLinux = Linker.nativeLinker().defaultLookup().find(ONLY_ON_LINUX).isPresent();
     return isLinux ? findPosix(name, signature, options) : Optional.empty();
   }
 
   /** Returns a function that is the same on every POSIX system; empty if it is missing. */
   @SuppressWarnings("restricted") // callers pass the signatures of the manual pages
-  static Optional<MethodHandle> findPosix(
+  public static Optional<MethodHandle> findPosix(
       String name, FunctionDescriptor signature, Linker.Option... options) {
     Linker linker = Linker.nativeLinker();
     return linker
