@@ -37,7 +37,7 @@ public final class Permissions {
     if (given.list("may").stream().anyMatch(verb -> verb.asText().equals("write"))) {
       permissions.add(parseOne("lease:write"));
     }
-    return permissions;
+    return List.copyOf(permissions);
   }
 
   private static Json parseOne(String text) {
