@@ -132,7 +132,7 @@ class LoopbackOwnersIT {
   }
 
   @Test
-  void memberOfAnotherUserGetsNoLinkInEitherDirection() throws Exception {
+  void memberRefusesThePortOfAnotherUser() throws Exception {
     try (LocalCluster cluster = LocalCluster.of(3, folder)) {
       TestNodeProcess first = under(NODE_USER, cluster.nodes.getFirst()).start();
       TestNodeProcess second = under(NOBODY, cluster.nodes.getLast()).start();
