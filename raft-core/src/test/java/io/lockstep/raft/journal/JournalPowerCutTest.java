@@ -164,6 +164,11 @@ class JournalPowerCutTest {
       ExpectedLog log = now();
       long firstKept = log.firstKept() + random.nextLong(log.next() - log.firstKept() + 1);
       possible.add(log.compactedTo(firstKept));
+      if (untruncated != null) {
+        // The compaction can be durable although the truncation before it is not.
+        untruncated = untruncated.compactedTo(firstKept);
+        possible.addFirst(untruncated);
+      }
       long before = journal.firstIndex();
       journal.compactTo(firstKept);
       if (journal.firstIndex() > before) {

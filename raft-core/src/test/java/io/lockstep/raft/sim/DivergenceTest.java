@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.sim.check.Violation;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -46,12 +49,21 @@ class DivergenceTest {
   }
 
   /**
-   * Repeats a run and returns whether the faulty replica, n2, reported a state. If it is slow, a
-   * snapshot of the leader may replace its wrong state before that.
+   * Repeats a run and returns whether the faulty replica, n2, reported a state at an index that
+   * another replica reported too. If it is slow, a snapshot of the leader may replace its wrong
+   * state before that, and the others may have restarted since they passed its index.
    */
   private static boolean reportsItsState(RunSettings settings) {
     StringBuilder events = new StringBuilder();
     new RaftScenario().run(settings, RaftBug.ONE_REPLICA_HAS_ITS_OWN_TIME, events);
-    return events.indexOf(" n2 StateReport ") >= 0;
+    return !Collections.disjoint(reportedIndexes(events, "2"), reportedIndexes(events, "[^2]"));
+  }
+
+  private static List<String> reportedIndexes(CharSequence events, String nodePattern) {
+    return Pattern.compile(" n" + nodePattern + " StateReport .*index=(\\d+)")
+        .matcher(events)
+        .results()
+        .map(report -> report.group(1))
+        .toList();
   }
 }
