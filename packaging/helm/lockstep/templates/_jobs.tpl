@@ -20,6 +20,54 @@ subjects:
   - {kind: ServiceAccount, name: {{ first . }}}
 {{- end }}
 
+{{/* The jobs of one kind that this release has created and that have ended, as a JSON list. Arguments: the context, and the kind */}}
+{{- define "lockstep.endedJobs" -}}
+{{- $top := first . }}
+{{- $app := printf "%s.%s" (include "lockstep.name" $top) (last .) }}
+{{- $ended := list }}
+{{- range (lookup "batch/v1" "Job" $top.Release.Namespace "").items }}
+{{- $isOwn := eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) $top.Release.Name }}
+{{- $hasEnded := dig "status" "succeeded" 0 . }}
+{{- range dig "status" "conditions" list . }}{{ $hasEnded = or $hasEnded (eq .type "Failed") }}{{ end }}
+{{- if and $isOwn $hasEnded (eq (dig "metadata" "labels" "app" "" .) $app) }}{{ $ended = append $ended . }}{{ end }}
+{{- end }}
+{{- toJson $ended }}
+{{- end }}
+
+{{/*
+The jobs of one kind. Arguments by name: context, job, spec, and isNeeded, which says whether work is left.
+
+Kubernetes refuses to change a job, so the name has a hash of the spec. A job that has succeeded stays in the release:
+`helm uninstall` deletes only the objects of the last revision, even if that revision has failed before it deleted the older ones.
+*/}}
+{{- define "lockstep.jobs" -}}
+{{- $name := include "lockstep.name" .context }}
+{{- $new := printf "%s-%s-%s" $name .job (sha256sum .spec | trunc 8) }}
+{{- $specs := dict }}
+{{- $isTaken := false }}
+{{- range include "lockstep.endedJobs" (list .context .job) | fromJsonArray }}
+{{- $isTaken = or $isTaken (eq .metadata.name $new) }}
+{{- if .status.succeeded }}
+{{- $pod := .spec.template.metadata }}
+{{- $_ := set $pod "labels" (omit $pod.labels "controller-uid" "job-name" "batch.kubernetes.io/controller-uid" "batch.kubernetes.io/job-name") }}
+{{- $_ := set $specs .metadata.name (eq .metadata.name $new | ternary $.spec (pick .spec "backoffLimit" "template" | toYaml)) }}
+{{- end }}
+{{- end }}
+{{- if .isNeeded }}
+{{- if $isTaken }}{{ $new = printf "%s-%s-%s" $name .job (print .spec .context.Release.Revision | sha256sum | trunc 8) }}{{ end }}
+{{- $_ := set $specs $new .spec }}
+{{- end }}
+{{- range $job, $spec := $specs }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $job }}
+  labels: {app: {{ $name }}.{{ $.job }}}
+spec: {{- $spec | nindent 2 }}
+{{- end }}
+{{- end }}
+
 {{/* The pod of a job that calls the API of Kubernetes. Arguments by name: context, job, script, variables */}}
 {{- define "lockstep.jobPod" -}}
 {{- $top := .context }}

@@ -26,16 +26,6 @@ spec:
 
 {{- if and .Values.backup.enabled (not .Values.backup.storage.existingClaim) }}
 {{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (include "lockstep.backupClaim" .) }}
-{{- if ne (dig "status" "phase" "" $claim) "Bound" }}
-{{- $name := include "lockstep.name" . }}
-{{- $pod := include "lockstep.backupVolumePod" . }}
-apiVersion: batch/v1
-kind: Job
-metadata:
-  # Kubernetes refuses to change a job, so each version has its own name.
-  name: {{ $name }}-backup-volume-{{ print $pod .Release.Revision | sha256sum | trunc 8 }}
-  labels: {app: {{ $name }}.backup-volume}
-spec:
-  template: {{- $pod | nindent 4 }}
-{{- end }}
+{{- $spec := print "template:" (include "lockstep.backupVolumePod" . | nindent 2) }}
+{{- include "lockstep.jobs" (dict "context" . "job" "backup-volume" "spec" $spec "isNeeded" (ne (dig "status" "phase" "" $claim) "Bound")) }}
 {{- end }}

@@ -16,7 +16,6 @@
 {{- $secrets = list . }}
 {{- $missing = not (lookup "v1" "Secret" $.Release.Namespace .) }}
 {{- end }}
-{{- if $missing }}
 {{- $hosts := concat (include "lockstep.hosts" (list . "@member" "@namespace") | splitList ",") ($options.extraHosts | default list) }}
 {{- $variables := dict "CLUSTER" (include "lockstep.certificateCluster" .) "USERS" (join " " $users) "HOSTS" (join "," $hosts) "DAYS" ($options.days | default 3650) }}
 {{- $other := include "lockstep.otherName" . }}
@@ -30,15 +29,8 @@
 {{- $account = append $account (dict "apiGroups" (list "") "resources" (list "persistentvolumeclaims") "verbs" (list "get") "resourceNames" (list (printf "data-%s-n1-0" .) (printf "data-%s-n1-0" $name))) }}
 {{- $account = append $account (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "get") "resourceNames" (list (printf "%s-n1-0" $name))) }}
 {{- end }}
+{{- with include "lockstep.jobs" (dict "context" . "job" "certificates" "spec" (print "template:" (nindent 2 $pod)) "isNeeded" $missing) }}
 {{ include "lockstep.jobAccount" $account }}
----
-apiVersion: batch/v1
-kind: Job
-metadata:
-  # Kubernetes refuses to change a job, so each version has its own name.
-  name: {{ $name }}-certificates-{{ print $pod .Release.Revision | sha256sum | trunc 8 }}
-  labels: {app: {{ $name }}.certificates}
-spec:
-  template: {{- $pod | nindent 4 }}
+{{- . }}
 {{- end }}
 {{- end }}

@@ -19,6 +19,11 @@ metadata:
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  {{- with lookup "v1" "Service" .Release.Namespace (printf "%s-peers" $name) }}
+  # Helm never deletes a hook that has failed, so Kubernetes deletes it with this service.
+  ownerReferences:
+    - {apiVersion: v1, kind: Service, name: {{ .metadata.name }}, uid: {{ quote .metadata.uid }}}
+  {{- end }}
 spec:
   activeDeadlineSeconds: {{ mul 600 .Values.members }}
   # The script exits with 3 if a member crashes. Another attempt would not help.

@@ -1,17 +1,12 @@
-{{- $name := include "lockstep.name" . }}
 {{- $users := list }}
 {{- if .Values.backup.enabled }}{{ $users = append $users "backup=backup:read" }}{{ end }}
 {{- if .Values.prometheus.monitor }}{{ $users = append $users "prometheus=cluster:read" }}{{ end }}
 {{- if $users }}
-{{- $pod := include "lockstep.usersPod" (list . $users) }}
-apiVersion: batch/v1
-kind: Job
-metadata:
-  # Kubernetes refuses to change a job, so each version has its own name.
-  name: {{ $name }}-users-{{ print $pod .Release.Revision | sha256sum | trunc 8 }}
-  labels: {app: {{ $name }}.users}
-spec:
-  # The members of a new cluster can wait long for machines or volumes.
-  backoffLimit: 1000
-  template: {{- $pod | nindent 4 }}
+{{- $isNeeded := true }}
+{{- range include "lockstep.endedJobs" (list . "users") | fromJsonArray }}
+{{- if and .status.succeeded (eq (first (first .spec.template.spec.containers).env).value (join " " $users)) }}{{ $isNeeded = false }}{{ end }}
+{{- end }}
+{{- /* The members of a new cluster can wait long for machines or volumes. */}}
+{{- $spec := print "backoffLimit: 1000\ntemplate:" (include "lockstep.usersPod" (list . $users) | nindent 2) }}
+{{- include "lockstep.jobs" (dict "context" . "job" "users" "spec" $spec "isNeeded" $isNeeded) }}
 {{- end }}

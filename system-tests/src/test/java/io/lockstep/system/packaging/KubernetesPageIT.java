@@ -165,7 +165,7 @@ class KubernetesPageIT extends KubeletFixture {
     run(block("mkdir -m 700").replace("client", "prometheus") + asPrometheus);
     fails("lockstep kv get color --certs prometheus", "forbidden");
 
-    run("lockstep user delete prometheus; " + upgrade);
+    run("lockstep user delete prometheus; kubectl delete job -l app=lockstep.users; " + upgrade);
 
     assertContains(run("kubectl logs -l app=lockstep.users"), "the role prometheus exists");
     fails(asPrometheus, "lacks the permission cluster:read");

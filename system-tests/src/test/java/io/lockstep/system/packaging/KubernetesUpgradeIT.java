@@ -57,6 +57,28 @@ class KubernetesUpgradeIT extends KubeletFixture {
   }
 
   @Test
+  void unchangedUpgradeKeepsTheJobsAndUninstallAfterAFailedUpgradeLeavesNone() throws Exception {
+    useNamespace("jobs");
+    String values = " --set members=1,backup.enabled=true";
+    String jobs = "kubectl get jobs -o jsonpath='{.items[*].metadata.uid}'";
+    run(INSTALL + values + "; kubectl wait job --all --for=condition=complete --timeout=5m");
+    String installed = run(jobs);
+    run(UPGRADE + values);
+    String manifest = run("helm get manifest lockstep");
+
+    run(UPGRADE + values);
+
+    assertEquals(manifest, run("helm get manifest lockstep"));
+    run(UPGRADE + values + ",jobResources.requests.cpu=10m");
+    assertEquals(installed, run(jobs));
+    // Kubernetes refuses the change of a StatefulSet's volume, so Helm deletes nothing.
+    fails(UPGRADE + values + ",image.tag=missing,storage.size=77Gi", "Forbidden");
+    run("helm uninstall lockstep");
+    String left = "kubectl get jobs,serviceaccounts,roles,rolebindings -o name";
+    until("the objects are gone", () -> run(left).equals("serviceaccount/default\n"));
+  }
+
+  @Test
   void ownCertificateWithoutTheNamespaceStillServes() throws Exception {
     useNamespace("own");
     run(block("certs ca").replaceFirst("\\{,\\.NAMESPACE.*", "").replace("n1 n2 n3", "n1"));
