@@ -102,7 +102,10 @@ func (c *command) isDaemon(pid int) bool {
 	if bytes.Contains(environment, []byte(c.runID)) || errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
 		return false
 	}
-	children, _ := listedChildren(pid) // The process may have exited.
+	children, err := listedChildren(pid)
+	if err != nil && syscall.Kill(pid, 0) != syscall.ESRCH {
+		return false // The process has not exited, but /proc hides it and its children, as with hidepid.
+	}
 	return c.areDaemons(children)
 }
 

@@ -117,6 +117,18 @@ class PortableIT {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"lock jar/kill", "shard jar-kill --count 1"})
+  void sigkillOfTheJvmEndsTheCommandAndItsChild(String command) throws Exception {
+    try (Program run = user.start("exec " + LOCKSTEP + command + " -- " + STUBBORN)) {
+      List<ProcessHandle> processes = descendantsAfterBegin(run);
+
+      ProcessHandle.of(run.pid()).orElseThrow().destroyForcibly();
+
+      Program.until("both end", () -> processes.stream().noneMatch(PortableIT::runs));
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({"lock jar/term,began", "shard jar-term --count 1,began 0"})
   void sigtermEndsTheCommand(String command, String output) throws Exception {
     String work = " -- sh -c 'sleep 600 & echo began $LOCKSTEP_SHARD; wait'";
@@ -170,7 +182,11 @@ class PortableIT {
   private static List<ProcessHandle> descendantsAfterBegin(Program program) {
     program.awaitOutput("began");
     List<ProcessHandle> found =
-        ProcessHandle.of(program.pid()).orElseThrow().descendants().toList();
+        ProcessHandle.of(program.pid())
+            .orElseThrow()
+            .descendants()
+            .filter(process -> !process.info().commandLine().orElse("").contains("trap '' HUP"))
+            .toList();
     assertEquals(2, found.size(), found::toString);
     return found;
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one command of a {@link JvmGuard}. Only the guard's thread may use it. */
@@ -42,6 +43,11 @@ final class JvmCommand {
 
   boolean hasStarted() {
     return tree != null;
+  }
+
+  /** The processes that the last scan has found. */
+  Stream<Long> pids() {
+    return tree == null ? Stream.empty() : tree.pids();
   }
 
   void signalAll(String signal) {

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 
 /**
  * A thread that starts commands and ends them at their deadline, on any system. Unlike a {@link
- * ScriptGuard}, it cannot act while this JVM is paused, or after its death.
+ * ScriptGuard}, it cannot act while this JVM is paused. A {@link KillSwitch} acts at its death.
  */
 final class JvmGuard extends Guard {
   private static final long TICK_MILLIS = 20;
@@ -31,17 +31,19 @@ final class JvmGuard extends Guard {
   private Consumer<Event> listener = event -> {};
 
   // The guard's thread owns these fields. The times are those of System.nanoTime.
+  private final KillSwitch killSwitch;
   private final Map<Long, JvmCommand> commands = new HashMap<>();
   private long termAt = System.nanoTime();
   private long killAt = termAt;
   private boolean closed;
 
-  JvmGuard(List<String> words) {
+  JvmGuard(List<String> words) throws IOException {
     this.words = words;
+    this.killSwitch = new KillSwitch();
   }
 
   @Override
-  Guard replace() {
+  Guard replace() throws IOException {
     return new JvmGuard(words);
   }
 
@@ -61,7 +63,9 @@ final class JvmGuard extends Guard {
         for (; order != null; order = orders.poll()) {
           order.run();
         }
+        coverProcesses();
         commands.values().removeIf(this::advance);
+        coverProcesses();
       }
     } catch (InterruptedException e) {
       throw new IllegalStateException("the guard was interrupted", e);
@@ -69,8 +73,15 @@ final class JvmGuard extends Guard {
       try {
         commands.values().forEach(JvmCommand::kill);
       } finally {
+        killSwitch.trigger();
         end.complete(commands.isEmpty());
       }
+    }
+  }
+
+  private void coverProcesses() {
+    if (!killSwitch.cover(commands.values().stream().flatMap(JvmCommand::pids).toList())) {
+      throw new IllegalStateException("the shell that guards the command has died");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.lockstep.cli.run;
 
 import java.io.Closeable;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,7 +22,7 @@ final class JvmLauncher extends Launcher {
   }
 
   @Override
-  Guard startGuard() {
+  Guard startGuard() throws IOException {
     return new JvmGuard(words);
   }
 

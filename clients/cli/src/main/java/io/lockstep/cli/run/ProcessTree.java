@@ -50,6 +50,10 @@ final class ProcessTree {
     return first;
   }
 
+  Stream<Long> pids() {
+    return known.stream().map(ProcessHandle::pid);
+  }
+
   /** Adds the present descendants of all known processes. */
   void scan() {
     Set<ProcessHandle> found = new LinkedHashSet<>();

@@ -222,6 +222,31 @@ class GuardIT {
     }
   }
 
+  /** The wrapper has left the session, and /proc hides it because it is not dumpable. */
+  @Test
+  void staticProgramKeepsTheLockForTheChildOfAHiddenWrapper() throws Exception {
+    try (Job probe = Job.shell(folder, endpoint, "unshare --mount true")) {
+      assumeTrue(probe.awaitStatus() == 0, "needs the permission to create namespaces");
+    }
+    String script =
+        """
+        exec unshare --mount sh -c 'mount -t proc -o hidepid=2,gid=1 proc /proc; exec "$@"' sh \
+          setpriv --bounding-set=-sys_ptrace lockstep lock guard/hidden -- \
+          sh -c 'setsid --fork python3 -c "$0"; until [ -e hidden ]; do sleep 0.1; done' "$1"
+        """;
+    String wrapper =
+        """
+        import ctypes, subprocess
+        PR_SET_DUMPABLE = 4
+        ctypes.CDLL(None).prctl(PR_SET_DUMPABLE, 0)
+        subprocess.run("touch hidden; sleep 3; touch done", shell=True)
+        """;
+    try (Job job = Runner.STATIC.shell(folder, endpoint, script, wrapper)) {
+      job.assertStatus(0);
+      assertTrue(Files.exists(job.file("done")), "the lock has outlasted the child");
+    }
+  }
+
   /** A process substitution of the caller is a child of the launcher. */
   @ParameterizedTest
   @EnumSource
