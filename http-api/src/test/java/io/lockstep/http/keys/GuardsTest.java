@@ -133,7 +133,7 @@ class GuardsTest {
   }
 
   @Test
-  void leaseTellsHoldersWithTheSameTokenApart() throws IOException {
+  void guardFailsForAHolderThatWasGrantedTogetherWithALiveOne() throws IOException {
     Kind kind = Kind.SEMAPHORE;
     JsonNode all = kind.acquire("same", ",\"permits\":2");
     String poll = "/v1/semaphores/same?ticket=";
@@ -142,14 +142,14 @@ class GuardsTest {
     endLease(all);
     JsonNode lost = NODE.http().get(firstPoll).json();
     JsonNode held = NODE.http().get(secondPoll).json();
-    assertEquals(held.get("token"), lost.get("token"));
     endLease(lost);
 
-    String guard = kind.guard("same", lost);
+    assertRefused("stale-token", put(kind.guard("same", lost)));
+    String guard = kind.guard("same", held);
     assertApplied(put(guard));
     assertApplied(put(guard + ";lease=" + lease(held)));
     assertRefused("stale-token", put(guard + "; lease=" + lease(lost)));
-    String transaction = kind.transaction("same", lost, ",\"lease\":\"%s\"");
+    String transaction = kind.transaction("same", held, ",\"lease\":\"%s\"");
     assertApplied(NODE.http().post("/v1/txn", transaction.formatted(lease(held))));
     assertRefused(
         "conditions-false", NODE.http().post("/v1/txn", transaction.formatted(lease(lost))));

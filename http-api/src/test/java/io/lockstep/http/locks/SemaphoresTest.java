@@ -134,20 +134,20 @@ class SemaphoresTest {
     }
   }
 
-  /** Waiters with tickets are granted permits at one revision, so their tokens are equal. */
   @Test
-  void grantsWithEqualTokensAreReleasedSeparately() throws Exception {
+  void waitersWithTicketsGetTokensOfTheirOwn() throws Exception {
     JsonNode held = acquirePermits("o", 5);
     String firstTicket = acquire("o", "{\"limit\":5,\"keep\":true}").header("Location");
     String secondTicket = acquire("o", "{\"limit\":5,\"keep\":true}").header("Location");
     assertEquals(200, call("release", "o", "lease", quoted(held)).status());
     JsonNode first = http.get(firstTicket).json();
-    String token = first.get("token").asText();
-    assertEquals(token, http.get(secondTicket).json().get("token").asText());
-    assertRefused(409, "ambiguous-token", call("release", "o", "token", token));
-    assertRefused(409, "ambiguous-token", call("renew", "o", "token", token));
-    assertEquals(200, call("release", "o", "lease", quoted(first)).status());
-    assertEquals(1, semaphore("o").get("permits_held").asInt());
+    long token = first.get("token").asLong();
+    assertEquals(token + 1, http.get(secondTicket).json().get("token").asLong());
+
+    assertEquals(200, http.delete("/v1/leases/" + first.get("lease").asText()).status());
+
+    assertRefused(412, "stale-token", http.put("/v1/kv/o", "x", "If-Permit: o;token=" + token));
+    assertEquals(201, http.put("/v1/kv/o", "x", "If-Permit: o;token=" + (token + 1)).status());
   }
 
   @Test

@@ -112,33 +112,21 @@ class SharedLocksTest {
     }
   }
 
-  /** Waiters with tickets are granted the lock at one revision, so their tokens are equal. */
   @Test
-  void grantsWithEqualTokensAreReleasedSeparately() throws Exception {
+  void waitersWithTicketsGetTokensOfTheirOwn() throws Exception {
     JsonNode writer = acquire("q", "{}").json();
     String reader = "{\"mode\":\"shared\",\"keep\":true}";
     String firstTicket = acquire("q", reader).header("Location");
     String secondTicket = acquire("q", reader).header("Location");
     assertEquals(200, call("release", "q", "lease", quoted(writer)).status());
-    checkEqualTokens(http.get(firstTicket).json(), http.get(secondTicket).json());
-  }
+    String first = http.get(firstTicket).json().get("token").asText();
+    String second = http.get(secondTicket).json().get("token").asText();
 
-  private static void checkEqualTokens(JsonNode first, JsonNode second) throws Exception {
-    String token = first.get("token").asText();
-    assertEquals(token, second.get("token").asText());
-    Response ambiguous = call("release", "q", "token", token);
-    assertEquals(409, ambiguous.status());
-    assertEquals("ambiguous-token", ambiguous.json().get("code").asText());
-    assertEquals(409, call("renew", "q", "token", token).status());
-    assertEquals(200, call("renew", "q", "lease", quoted(first)).status());
-    assertEquals(200, call("release", "q", "lease", quoted(first)).status());
-    assertEquals(
-        200, call("release", "q", "lease", quoted(first)).status(), "a second release succeeds");
-    assertEquals(1, lock("q").get("holder_count").asInt());
-    String guard = "q;token=" + token;
-    assertEquals(201, http.put("/v1/kv/guarded", "x", "If-Lock: " + guard).status());
-    assertEquals(200, call("release", "q", "lease", quoted(second)).status());
-    assertEquals(412, http.put("/v1/kv/guarded", "y", "If-Lock: " + guard).status());
+    assertEquals(200, call("release", "q", "token", first).status());
+
+    assertEquals(412, http.put("/v1/kv/guarded", "x", "If-Lock: q;token=" + first).status());
+    assertEquals(201, http.put("/v1/kv/guarded", "x", "If-Lock: q;token=" + second).status());
+    assertEquals(200, call("release", "q", "token", second).status());
   }
 
   @Test

@@ -59,8 +59,8 @@ final class UndrivenCodes {
               "its body is a value, so the code is value-too-large"),
           new Exemption(
               "ambiguous-token",
-              (document, operation) -> operation.path().startsWith("/v1/elections"),
-              "an election has one holder"),
+              (document, operation) -> true,
+              "grants from below level 11: ContractSharedLocksTest"),
           new Exemption(
               "prefix-quota-exceeded", (document, operation) -> true, "a quota: QuotasTest"),
           new Exemption(

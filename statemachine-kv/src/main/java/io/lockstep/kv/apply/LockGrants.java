@@ -301,7 +301,8 @@ final class LockGrants {
   }
 
   /**
-   * Grants several locks to their next waiters. Call it once for each revision, after all changes.
+   * Grants several locks to their next waiters. Call it once, after all other changes, because it
+   * can close the revision.
    */
   static void grantNext(Draft draft, Collection<LockName> freed) {
     freed.forEach(name -> grantNext(draft, draft.locks.require(name)));
@@ -321,11 +322,17 @@ final class LockGrants {
         confirmed.add(waiter);
       }
     }
-    for (Waiter waiter : confirmed) {
+    boolean sharesRevision = draft.level < Level.ELEVENTH;
+    for (int i = 0; i < confirmed.size(); i++) {
+      if (i > 0 && !sharesRevision) {
+        draft.closeRevision(); // The revision of a grant is its token.
+      }
+      Waiter waiter = confirmed.get(i);
       draft.tickets = draft.tickets.replace(waiter, null);
       for (LockName name : draft.tickets.locksOf(waiter.ticket())) {
         Lock one = draft.locks.require(name);
-        grant(draft, one, one.queue().require(waiter.ticket()), confirmed.size() > 1);
+        boolean tokenShared = sharesRevision && confirmed.size() > 1;
+        grant(draft, one, one.queue().require(waiter.ticket()), tokenShared);
       }
       IdempotentRequests.markGranted(draft, waiter.ticket());
     }

@@ -486,7 +486,11 @@ public final class ModelLocks {
   private void grantOrConfirm(List<Waiter> next) {
     List<Waiter> confirmed = model.confirmations.requestConfirmations(next);
     for (Waiter waiter : confirmed) {
-      waiter.acquire.names().forEach(name -> grant(byName.get(name), waiter, confirmed.size() > 1));
+      if (model.level >= 11 && waiter != confirmed.getFirst()) {
+        model.history.close();
+      }
+      boolean tokenShared = model.level < 11 && confirmed.size() > 1;
+      waiter.acquire.names().forEach(name -> grant(byName.get(name), waiter, tokenShared));
     }
   }
 

@@ -102,7 +102,7 @@ class GrantCommandsIT {
   }
 
   @Test
-  void forcedReleaseOfASharedTokenNeedsTheLease() {
+  void forcedReleaseTakesOneSharedHolderByItsLease() {
     Grant writer = client.lock("gc-shared").tryAcquire().orElseThrow();
     Json reader = Json.object().put("mode", "shared").put("keep", true).put("ttl", "1h");
     for (int i = 0; i < 3; i++) {
@@ -113,12 +113,11 @@ class GrantCommandsIT {
     String token = "--token=" + holder.number("token");
     String lease = "--lease=" + holder.text("lease");
 
-    String error = run("locks", "release", "gc-shared", "--force", "--reason=x", token).failed(1);
-    assertTrue(error.contains("add --lease"), error);
     assertEquals(
         List.of("Took 'gc-shared' from 1 holder."),
         lines("locks", "release", "gc-shared", "--force", "--reason=x", lease));
-    error = run("locks", "release", "gc-shared", "--force", "--reason=x", token, lease).failed(1);
+    String error =
+        run("locks", "release", "gc-shared", "--force", "--reason=x", token, lease).failed(1);
     assertTrue(error.contains("and the lease " + holder.text("lease")), error);
   }
 

@@ -2,6 +2,7 @@ package io.lockstep.system.clients.java;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -121,14 +122,14 @@ class GrantsIT {
   }
 
   @Test
-  void sharedHoldersWithOneTokenAreReleasedSeparately() throws Exception {
+  void sharedHoldersOfOneHandOverAreReleasedSeparately() throws Exception {
     LockBuilder lock = client.lock("grants/shared").ttl(LONG);
     Grant writer = lock.acquire(LONG);
     FutureTask<Grant> first = start(() -> lock.shared().acquire(LONG));
     FutureTask<Grant> second = start(() -> lock.shared().acquire(LONG));
     awaitQueue("/v1/locks/grants/shared", 2);
     writer.close();
-    assertEquals(first.get().token(), second.get().token());
+    assertNotEquals(first.get().token(), second.get().token());
 
     first.get().close();
     Condition released = Condition.ifHeld(first.get());
