@@ -121,6 +121,8 @@ spec:
             - name: MEMBER
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['member']"}
+            # The keys are in secrets, so no machine takes one along. A member with a new volume joins with its old key.
+            - {name: LOCKSTEP_REMOVED_MAY_JOIN, value: "1"}
             - {name: LOCKSTEP_HEAP, value: 1g}
             - {name: LOCKSTEP_STOP_TIMEOUT, value: 30s}
           ports:
@@ -243,6 +245,8 @@ spec:
             - name: MEMBER
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['member']"}
+            # The keys are in secrets, so no machine takes one along. A member with a new volume joins with its old key.
+            - {name: LOCKSTEP_REMOVED_MAY_JOIN, value: "1"}
             - {name: LOCKSTEP_HEAP, value: 1g}
             - {name: LOCKSTEP_STOP_TIMEOUT, value: 30s}
           ports:
@@ -365,6 +369,8 @@ spec:
             - name: MEMBER
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['member']"}
+            # The keys are in secrets, so no machine takes one along. A member with a new volume joins with its old key.
+            - {name: LOCKSTEP_REMOVED_MAY_JOIN, value: "1"}
             - {name: LOCKSTEP_HEAP, value: 1g}
             - {name: LOCKSTEP_STOP_TIMEOUT, value: 30s}
           ports:

@@ -29,8 +29,9 @@ def node_url():
 
 def send(method, target, body=None, headers=None, status=200):
     connection = HTTPConnection(urlsplit(node_url()).netloc, timeout=BOUND)
+    key = {"Idempotency-Key": str(uuid.uuid4())} if "force=true" in target else {}
     try:
-        connection.request(method, target, body and json.dumps(body), headers or {})
+        connection.request(method, target, body and json.dumps(body), key | (headers or {}))
         response = connection.getresponse()
         assert response.status == status, response.read()
         return json.load(response)

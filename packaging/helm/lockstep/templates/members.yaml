@@ -105,6 +105,8 @@ spec:
             - name: MEMBER
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['member']"}
+            # The keys are in secrets, so no machine takes one along. A member with a new volume joins with its old key.
+            - {name: LOCKSTEP_REMOVED_MAY_JOIN, value: "1"}
             - {name: LOCKSTEP_HEAP, value: {{ $.Values.heap }}}
             {{- if not (has "LOCKSTEP_STOP_TIMEOUT" $ownVariables) }}
             - {name: LOCKSTEP_STOP_TIMEOUT, value: {{ $stopSeconds }}s}

@@ -32,7 +32,7 @@ def until(condition):
 def send(method, target):
     node = urlsplit(os.environ["LOCKSTEP_ENDPOINTS"]).netloc
     with contextlib.closing(HTTPConnection(node)) as connection:
-        connection.request(method, target)
+        connection.request(method, target, headers={"Idempotency-Key": os.urandom(8).hex()})
         response = connection.getresponse()
         assert response.status == 200
         return response.read().decode()

@@ -136,9 +136,25 @@ public record EtcdError(int code, String message, int status) {
       case TOO_LARGE -> new EtcdError(INVALID_ARGUMENT, TOO_LARGE.message(), 413);
       case SHUTTING_DOWN -> new EtcdError(UNAVAILABLE, "etcdserver: server stopped");
       case DIVERGED -> new EtcdError(UNAVAILABLE, "etcdserver: unhealthy cluster");
+      case AUDIT_LOG_FULL ->
+          new EtcdError(UNAVAILABLE, "etcdserver: " + Problems.of(refusal).detail());
       case BEHIND -> of(Problems.of(refusal));
       case NOT_CONFIRMED, NOT_REACHED -> TIMED_OUT;
     };
+  }
+
+  /**
+   * As {@link #of(Problem)}. A client without a token must not get "invalid auth token", or it
+   * would log in and retry.
+   */
+  public static EtcdError of(Problem problem, boolean hasToken) {
+    boolean lacksUser =
+        problem.code() == ProblemCode.UNAUTHENTICATED
+            && !hasToken
+            && !FirstUserAdvice.isIn(problem);
+    return lacksUser
+        ? new EtcdError(INVALID_ARGUMENT, "etcdserver: user name is empty", 401)
+        : of(problem);
   }
 
   /** The error for a problem that the HTTP server found. */

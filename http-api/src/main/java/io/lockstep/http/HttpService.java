@@ -94,8 +94,7 @@ public final class HttpService implements Frontend {
     this.coordinator = coordinator;
     this.directory = directory;
     this.accessControl =
-        new AccessControl(
-            coordinator, access.tokens(), new PasswordWorkers(vertx, coordinator.clock()));
+        new AccessControl(coordinator, access, new PasswordWorkers(vertx, coordinator.clock()));
     String idPrefix =
         coordinator.self().text() + "-" + Long.toString(coordinator.server().startNumber(), RADIX);
     this.parts =

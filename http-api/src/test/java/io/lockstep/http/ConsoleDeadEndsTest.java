@@ -128,7 +128,7 @@ class ConsoleDeadEndsTest extends ConsoleTestBase {
     open("locks/taken");
     page.click("End the delay");
     page.fill("dialog input", "it has stopped");
-    http.delete("/v1/locks/taken?force&reason=other");
+    http.force("/v1/locks/taken?force&reason=other");
     post("/v1/locks/taken:acquire", "{'ttl':'1h'}");
 
     page.click("End the delay");

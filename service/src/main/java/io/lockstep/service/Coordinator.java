@@ -130,6 +130,8 @@ public final class Coordinator {
     clientWaits();
     if (!mayServe()) {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.DIVERGED));
+    } else if (wouldMissAuditLine(request)) {
+      callback.answer(new SubmissionResult.NotApplied(RequestRefusal.AUDIT_LOG_FULL));
     } else if (!awaitsElection
         && hasLostLeader()
         && shouldTryAnotherNode(request.command(), deadlineNanos)) {
@@ -138,6 +140,16 @@ public final class Coordinator {
       router.submit(
           request, deadlineNanos, accessAnswers.delay(request.command(), deadlineNanos, callback));
     }
+  }
+
+  /** The rest of the audit log's queue is for renewals, releases and administrators. */
+  private boolean wouldMissAuditLine(Request request) {
+    return memberReports.audit() == AuditHealth.FULL
+        && !request.principal().equals(SERVICE_PRINCIPAL)
+        && switch (CommandTraits.of(request.command()).priority()) {
+          case RENEW, SERVICE -> false;
+          case ACQUIRE, REMOVE, WRITE, IDS -> true;
+        };
   }
 
   /**
@@ -161,7 +173,8 @@ public final class Coordinator {
   public LockWait acquire(
       Request request, LockAcquire acquire, long deadlineNanos, SubmissionCallback callback) {
     clientWaits();
-    return lockWaits.acquire(request, acquire, deadlineNanos, callback);
+    RequestRefusal refusal = wouldMissAuditLine(request) ? RequestRefusal.AUDIT_LOG_FULL : null;
+    return lockWaits.acquire(request, acquire, deadlineNanos, refusal, callback);
   }
 
   /**

@@ -91,8 +91,13 @@ final class LockWaits implements Sweeper.Task {
     return waiting.count();
   }
 
+  /** See {@link Coordinator#acquire}. With {@code refusedFor}, the wait ends at once. */
   LockWait acquire(
-      Request request, LockAcquire acquire, long deadlineNanos, SubmissionCallback callback) {
+      Request request,
+      LockAcquire acquire,
+      long deadlineNanos,
+      @Nullable RequestRefusal refusedFor,
+      SubmissionCallback callback) {
     long waitNanos = TimeUnit.MILLISECONDS.toNanos(acquire.request().waitMillis());
     long waitDeadline = parts.clock().nanoTime() + waitNanos;
     LockWait wait =
@@ -104,7 +109,7 @@ final class LockWaits implements Sweeper.Task {
             waitDeadline,
             deadlineNanos,
             callback);
-    RequestRefusal refusal = waiting.admit();
+    RequestRefusal refusal = refusedFor == null ? waiting.admit() : refusedFor;
     if (refusal == null) {
       router.submit(request, wait.submitDeadlineNanos, result -> acquireCompleted(wait, result));
     } else {

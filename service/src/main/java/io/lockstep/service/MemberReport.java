@@ -60,7 +60,8 @@ public record MemberReport(
     SnapshotStrain strain,
     @Nullable FileShortage files,
     LevelSupport levelSupport,
-    boolean facesNetwork) {
+    boolean facesNetwork,
+    AuditHealth audit) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -131,6 +132,7 @@ public record MemberReport(
       RaftStatus status,
       @Nullable ClientLoad clients,
       boolean facesNetwork,
+      AuditHealth audit,
       long nowNanos) {
     HostInfo host = parts.host();
     @Nullable TlsIdentity tls = host.tls().get();
@@ -157,7 +159,8 @@ public record MemberReport(
         SnapshotStrain.of(parts),
         host.files(),
         host.levelSupport().get(),
-        facesNetwork);
+        facesNetwork,
+        audit);
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -206,7 +209,7 @@ public record MemberReport(
     }
     out.varint(0); // reserved
     levelSupport.write(out);
-    return out.bool(facesNetwork).toBytes();
+    return out.bool(facesNetwork).u8(audit.code).toBytes();
   }
 
   /** Also reads the shorter report of a member that is too old, so that a warning can name it. */
@@ -233,7 +236,8 @@ public record MemberReport(
         in.remaining() > 0 ? SnapshotStrain.ofCode(in.u8()) : SnapshotStrain.NONE,
         in.remaining() > 0 && in.bool() ? FileShortage.read(in) : null,
         levelSupport(in),
-        in.remaining() > 0 && in.bool());
+        in.remaining() > 0 && in.bool(),
+        in.remaining() > 0 ? AuditHealth.ofCode(in.u8()) : AuditHealth.WRITING);
   }
 
   private static LevelSupport levelSupport(ByteReader in) {

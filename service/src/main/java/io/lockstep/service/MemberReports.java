@@ -33,6 +33,7 @@ public final class MemberReports {
   private final ClientBalance balance = new ClientBalance();
   private volatile Supplier<@Nullable ClientLoad> clients = () -> null;
   private volatile boolean facesNetwork;
+  private volatile Supplier<AuditHealth> audit = () -> AuditHealth.WRITING;
 
   /** The strain in the latest reports of this node. Used by the service loop only. */
   private SnapshotStrain strain = SnapshotStrain.NONE;
@@ -87,6 +88,16 @@ public final class MemberReports {
   /** Sets {@link MemberReport#facesNetwork}. Callable from any thread. */
   public void reportNetworkPort() {
     facesNetwork = true;
+  }
+
+  /** Sets the source of {@link MemberReport#audit}. It is called on any thread. */
+  public void reportAudit(Supplier<AuditHealth> source) {
+    audit = source;
+  }
+
+  /** The state of this node's audit log. */
+  public AuditHealth audit() {
+    return audit.get();
   }
 
   public ClientBalance balance() {
@@ -145,7 +156,8 @@ public final class MemberReports {
                 new ServiceMessage.Report(
                     parts.startNumber(),
                     0,
-                    MemberReport.of(parts, status, clients.get(), facesNetwork, nowNanos)));
+                    MemberReport.of(
+                        parts, status, clients.get(), facesNetwork, audit(), nowNanos)));
       }
       if (parts.transport().sendService(member, report)) {
         sentAtNanos.put(member, nowNanos);
@@ -192,7 +204,7 @@ public final class MemberReports {
     RaftStatus status = parts.raft().status();
     if (member.equals(parts.self())) {
       return new Known(
-          MemberReport.of(parts, status, clients.get(), facesNetwork, now),
+          MemberReport.of(parts, status, clients.get(), facesNetwork, audit(), now),
           0,
           status.commitIndex() - status.appliedIndex());
     }
@@ -234,7 +246,8 @@ public final class MemberReports {
   @Nullable MemberReport current(NodeId member) {
     long now = parts.clock().nanoTime();
     if (member.equals(parts.self())) {
-      return MemberReport.of(parts, parts.raft().status(), clients.get(), facesNetwork, now);
+      return MemberReport.of(
+          parts, parts.raft().status(), clients.get(), facesNetwork, audit(), now);
     }
     Received last = received.get(member);
     return last != null && last.isCurrent(now) ? last.report() : null;

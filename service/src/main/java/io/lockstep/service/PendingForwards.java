@@ -68,7 +68,7 @@ final class PendingForwards {
     switch (message.refusal()) {
       case NO_LEADER, SHUTTING_DOWN, DIVERGED -> submission.allowRetry(RequestRefusal.NO_LEADER);
       case OVERLOADED -> overloaded(submission);
-      case NO_SPACE, TOO_LARGE, BEHIND, NOT_CONFIRMED, NOT_REACHED ->
+      case NO_SPACE, TOO_LARGE, AUDIT_LOG_FULL, BEHIND, NOT_CONFIRMED, NOT_REACHED ->
           submission.refused(message.refusal());
     }
   }

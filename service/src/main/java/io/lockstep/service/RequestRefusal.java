@@ -17,6 +17,8 @@ public enum RequestRefusal {
   SHUTTING_DOWN,
   /** This node's state differs from that of the other voters, or no state has a majority. */
   DIVERGED,
+  /** Too many lines wait for this node's audit log, and the request is no renewal or release. */
+  AUDIT_LOG_FULL,
   /** For reads only. This follower has fallen seconds behind its leader. */
   BEHIND,
   /** For reads only. No majority confirmed by the deadline that the state is current. */

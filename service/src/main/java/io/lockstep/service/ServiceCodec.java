@@ -175,6 +175,7 @@ final class ServiceCodec {
       case DIVERGED -> 6;
       case TOO_LARGE -> 7;
       case BEHIND -> 8;
+      case AUDIT_LOG_FULL -> 9;
     };
   }
 
@@ -189,6 +190,7 @@ final class ServiceCodec {
       case 6 -> RequestRefusal.DIVERGED;
       case 7 -> RequestRefusal.TOO_LARGE;
       case 8 -> RequestRefusal.BEHIND;
+      case 9 -> RequestRefusal.AUDIT_LOG_FULL;
       default -> throw new Malformed("unknown refusal code " + code);
     };
   }

@@ -355,7 +355,8 @@ final class CoordinatorFixture {
             SnapshotStrain.NONE,
             null,
             support,
-            /* facesNetwork= */ false);
+            /* facesNetwork= */ false,
+            AuditHealth.WRITING);
     arrive(from, new ServiceMessage.Report(1, 0, report));
   }
 

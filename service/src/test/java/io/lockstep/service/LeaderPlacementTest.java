@@ -60,7 +60,8 @@ class LeaderPlacementTest {
             strain,
             null,
             LevelSupport.FRESH,
-            /* facesNetwork= */ false),
+            /* facesNetwork= */ false,
+            AuditHealth.WRITING),
         age,
         0);
   }

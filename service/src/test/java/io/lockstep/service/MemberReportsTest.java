@@ -77,7 +77,8 @@ class MemberReportsTest {
         SnapshotStrain.NONE,
         null,
         LevelSupport.FRESH,
-        /* facesNetwork= */ false);
+        /* facesNetwork= */ false,
+        AuditHealth.WRITING);
   }
 
   private void arrive(MemberReport report) {
@@ -125,7 +126,8 @@ class MemberReportsTest {
         SnapshotStrain.LOADING,
         files,
         LevelSupport.FRESH,
-        /* facesNetwork= */ false);
+        /* facesNetwork= */ false,
+        AuditHealth.WRITING);
   }
 
   @Test

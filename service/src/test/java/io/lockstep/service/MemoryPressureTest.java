@@ -325,7 +325,7 @@ class MemoryPressureTest {
   @Test
   void reportWithoutAStrainOrWithAnUnknownOneHasNone() {
     byte[] bytes = reportsOfFollower(true, true).getFirst().encode().toArray();
-    int strain = bytes.length - 6;
+    int strain = bytes.length - 7;
     MemberReport released = MemberReport.decode(Bytes.wrap(Arrays.copyOf(bytes, strain)));
     assertEquals(SnapshotStrain.NONE, released.strain());
     assertTrue(released.stalenessMillis() >= 0);

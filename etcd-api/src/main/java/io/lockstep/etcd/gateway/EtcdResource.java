@@ -32,8 +32,8 @@ public final class EtcdResource {
 
   /** The error format of etcd. */
   public static final ErrorFormat ERRORS =
-      (json, problem) -> {
-        EtcdError error = EtcdError.of(problem);
+      (json, problem, hasToken) -> {
+        EtcdError error = EtcdError.of(problem, hasToken);
         JsonTransport.writeError(json, error);
         return error.status();
       };

@@ -2,7 +2,6 @@ package io.lockstep.etcd.grpc;
 
 import io.lockstep.etcd.EtcdError;
 import io.lockstep.etcd.EtcdMethods;
-import io.lockstep.frontend.auth.FirstUserAdvice;
 import io.lockstep.frontend.request.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -14,10 +13,6 @@ final class GrpcErrors {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   static final EtcdError DEADLINE = new EtcdError(DEADLINE_EXCEEDED, "context deadline exceeded");
-
-  /** A client without a token must not get "invalid auth token", or it would log in and retry. */
-  private static final EtcdError NO_USER =
-      new EtcdError(EtcdError.INVALID_ARGUMENT, "etcdserver: user name is empty", 401);
 
   private GrpcErrors() {}
 
@@ -54,11 +49,9 @@ final class GrpcErrors {
   static EtcdError of(Problem problem, boolean hasToken) {
     return switch (problem.code()) {
       case VALUE_TOO_LARGE -> tooLarge(Frames.MESSAGE_BYTES_MAX + " bytes");
-      case UNAUTHENTICATED ->
-          hasToken || FirstUserAdvice.isIn(problem) ? EtcdError.of(problem) : NO_USER;
       case TOO_MANY_CONNECTIONS, BODY_TIMEOUT ->
           new EtcdError(EtcdError.UNAVAILABLE, "etcdserver: " + problem.detail(), problem.status());
-      default -> EtcdError.of(problem);
+      default -> EtcdError.of(problem, hasToken);
     };
   }
 

@@ -86,7 +86,7 @@ class LeasePermissionsTest {
 
   @Test
   void renewalHidesALostLockThatTheClientMayNotRead() throws IOException {
-    assertEquals(200, http.delete("/v1/locks/l?force&reason=x", administrator).status());
+    assertEquals(200, http.force("/v1/locks/l?force&reason=x", administrator).status());
     String renew = "/v1/leases/" + LEASE + ":renew";
     assertEquals("l", http.post(renew, "", app).json().at("/lost/0/name").asText());
     roles("'leases'");

@@ -157,7 +157,7 @@ class NodeTablesTest {
 
   private void unblockModestUser() throws IOException {
     resume.run();
-    assertSuccess(http.delete("/v1/locks/modest?force=true&reason=test"));
+    assertSuccess(http.force("/v1/locks/modest?force=true&reason=test"));
     http.post("/v1/latches/modest:arrive", "{\"parties\":2,\"id\":\"b\"}");
   }
 

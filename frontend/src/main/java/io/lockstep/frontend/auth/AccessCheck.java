@@ -7,6 +7,7 @@ import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.watch.Event;
 import java.util.List;
@@ -57,6 +58,21 @@ public sealed interface AccessCheck {
     @Override
     public boolean isAlwaysEnforced() {
       return need instanceof Need.OnRange range && range.on() == ObjectKind.USER;
+    }
+  }
+
+  /** The permission to read at least one object of a kind. The response shows only those. */
+  record ForAnyName(ObjectKind on) implements AccessCheck {
+    @Override
+    public @Nullable Need missing(Authorization client) {
+      return client.rights().allowsAny(on, Verb.READ, Permission.ALL_NAMES)
+          ? null
+          : Need.on(on, Verb.READ);
+    }
+
+    @Override
+    public void forEachNeed(Consumer<Need> out) {
+      out.accept(Need.on(on, Verb.READ));
     }
   }
 

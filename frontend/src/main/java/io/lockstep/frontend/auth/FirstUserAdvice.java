@@ -56,6 +56,16 @@ public final class FirstUserAdvice {
         + socket;
   }
 
+  /** The advice for a client without credentials that wants to manage users; null if any exist. */
+  public @Nullable String toManageUsers(KvView view, Caller client) {
+    return view.access().userCount() > 0 || client.hasUnknownToken()
+        ? null
+        : BEGINNING
+            + ", and only an administrator may manage them. To create the first one, run this on"
+            + " the node's machine: "
+            + createAdministrator("NAME");
+  }
+
   private String createAdministrator(String name) {
     return "lockstep user put " + name + " --roles root --socket " + socket;
   }

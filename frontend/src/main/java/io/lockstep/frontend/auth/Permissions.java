@@ -35,12 +35,18 @@ public final class Permissions {
   }
 
   public boolean isEnforced(Supplier<Caller> client, KvView view, AccessCheck check) {
-    return modeOf(client, view) == AuthMode.ENFORCE || check.isAlwaysEnforced();
+    return modeOf(client, view) == AuthMode.ENFORCE
+        || check.isAlwaysEnforced() && !isTrusted(client, view);
+  }
+
+  /** Whether the client may do everything, because it could also open the node's admin socket. */
+  public static boolean isTrusted(Supplier<Caller> client, KvView view) {
+    return view.access().mode() == AuthMode.TRUST_LOOPBACK && client.get().equals(Caller.LOOPBACK);
   }
 
   /** The first permission that the client lacks; null if it lacks none or checks are off. */
   public @Nullable Need missing(Supplier<Caller> client, KvView view, AccessCheck check) {
-    return modeOf(client, view) == AuthMode.OFF && !check.isAlwaysEnforced()
+    return modeOf(client, view) == AuthMode.OFF && !isEnforced(client, view, check)
         ? null
         : check.missing(authorization(client, view));
   }

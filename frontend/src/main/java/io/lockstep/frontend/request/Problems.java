@@ -68,6 +68,11 @@ public final class Problems {
               Problem.of(
                   ProblemCode.DIVERGED,
                   "this node's state differs from the other replicas': use another node");
+          case AUDIT_LOG_FULL ->
+              Problem.of(
+                  ProblemCode.OVERLOADED,
+                  "this node cannot write its audit log: use another node, and check the disk of"
+                      + " --audit");
           case BEHIND ->
               Problem.of(
                   ProblemCode.OVERLOADED,

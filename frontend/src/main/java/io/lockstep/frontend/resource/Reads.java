@@ -78,13 +78,17 @@ public final class Reads {
     readChecked(exchange, wanted, 0, checked(wanted, checks, reading));
   }
 
+  /** As {@link #read}, with any check. */
+  public void read(Exchange exchange, Consistency wanted, AccessCheck check, Reading reading) {
+    readChecked(exchange, wanted, 0, checked(wanted, List.of(check), reading));
+  }
+
   /**
    * As {@link #read}, for each known client. The response contains only the client's own data, or
    * {@code reading} checks the permissions for the rest.
    */
   public void readOwn(Exchange exchange, Consistency wanted, Reading reading) {
-    readChecked(
-        exchange, wanted, 0, checked(wanted, List.of(new AccessCheck.ForAnyUser()), reading));
+    read(exchange, wanted, new AccessCheck.ForAnyUser(), reading);
   }
 
   /** As {@link #read}, for a response that every client may see. */

@@ -25,6 +25,11 @@ public record VisibleNames(@Nullable Rights rights) {
     return rights == null || rights.allows(kind, Verb.READ, name);
   }
 
+  /** The least name from {@code from} on that the client may read; null for none. */
+  public @Nullable Bytes firstReadable(ObjectKind kind, Bytes from) {
+    return rights == null ? from : rights.firstAllowed(kind, Verb.READ, from);
+  }
+
   public boolean mayRead(LockName name) {
     return mayRead(ObjectKind.of(name.kind()), name.text());
   }

@@ -3,7 +3,7 @@ package io.lockstep.frontend.server;
 import io.lockstep.frontend.auth.FirstUserAdvice;
 import io.lockstep.frontend.auth.Permissions;
 import io.lockstep.frontend.auth.RefusedRequests;
-import io.lockstep.frontend.auth.TokenVerifier;
+import io.lockstep.frontend.auth.RemovedMembers;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.request.Problems;
 import io.lockstep.kv.KvView;
@@ -23,21 +23,16 @@ public final class AccessControl {
   private final Authenticator authenticator;
   private final PasswordWorkers passwordWorkers;
   private final Permissions permissions;
+  private final RemovedMembers removedMembers;
   private final RefusedRequests refused = new RefusedRequests();
   private final FirstUserAdvice firstUserAdvice = new FirstUserAdvice();
   private final NodeQuotas quotas = new NodeQuotas();
 
-  /**
-   * Creates the access control of a node.
-   *
-   * @param otherTokens verifies tokens from an external issuer; null if there is none
-   */
   public AccessControl(
-      Coordinator coordinator,
-      @Nullable TokenVerifier otherTokens,
-      PasswordWorkers passwordWorkers) {
+      Coordinator coordinator, AccessOptions options, PasswordWorkers passwordWorkers) {
     this.coordinator = coordinator;
-    this.authenticator = new Authenticator(coordinator, otherTokens);
+    this.authenticator = new Authenticator(coordinator, options.tokens());
+    this.removedMembers = new RemovedMembers(coordinator, options.removedMayJoin());
     this.permissions = new Permissions(coordinator);
     this.passwordWorkers = passwordWorkers;
   }
@@ -48,6 +43,10 @@ public final class AccessControl {
 
   public Authenticator authenticator() {
     return authenticator;
+  }
+
+  public RemovedMembers removedMembers() {
+    return removedMembers;
   }
 
   public Permissions permissions() {

@@ -14,6 +14,7 @@ import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.MembershipChange;
+import io.lockstep.service.AuditHealth;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,9 @@ public final class AuditRecord {
    * @param reported the outcome that an error response reported; null if it reported none
    */
   void write(AuditLog log, int status, @Nullable RequestOutcome reported) {
+    if (status >= SERVER_ERROR && reported == RequestOutcome.NOT_APPLIED && isLogFull()) {
+      return; // These refusals would take the room that they keep free.
+    }
     AuditObjects objects = new AuditObjects();
     exchange.access().checks().forEach(check -> check.forEachNeed(objects::add));
     exchange.watchChecks().forEach(check -> check.forEachNeed(objects::add));
@@ -101,6 +105,11 @@ public final class AuditRecord {
       end(json, exchange.record(), status, reported == null ? outcome : reported);
       log.write(new String(json.array(), 0, json.size(), StandardCharsets.UTF_8));
     }
+  }
+
+  private boolean isLogFull() {
+    AccessControl control = exchange.serverContext().access();
+    return control != null && control.coordinator().reports().audit() == AuditHealth.FULL;
   }
 
   private JsonWriter begin() {

@@ -6,5 +6,5 @@ import io.lockstep.frontend.request.Problem;
 /** The format of errors in another API, such as that of etcd. */
 public interface ErrorFormat {
   /** Writes the response body, and returns the HTTP status. */
-  int write(JsonWriter json, Problem problem);
+  int write(JsonWriter json, Problem problem, boolean hasToken);
 }

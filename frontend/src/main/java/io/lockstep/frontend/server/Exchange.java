@@ -191,7 +191,9 @@ public final class Exchange {
 
   /** The client, identified by its certificate. */
   public ClientIdentity client() {
-    return connection.identity(serverContext.tls());
+    ClientIdentity client = connection.identity(serverContext.tls());
+    AccessControl access = serverContext.access();
+    return access == null ? client : access.removedMembers().check(client, this::target);
   }
 
   /** The user who sends this request. */

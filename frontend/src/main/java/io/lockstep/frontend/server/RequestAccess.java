@@ -65,7 +65,10 @@ public final class RequestAccess {
     switch (check) {
       case AccessCheck.ForCommand(Command command, _) ->
           exchange.quota().admit(command, () -> check(check, then));
-      case AccessCheck.ForNeed _, AccessCheck.ForAnyUser _, AccessCheck.ForUndo _ -> {
+      case AccessCheck.ForNeed _,
+          AccessCheck.ForAnyName _,
+          AccessCheck.ForAnyUser _,
+          AccessCheck.ForUndo _ -> {
         exchange.quota().countOpen();
         check(check, then);
       }
@@ -211,6 +214,7 @@ public final class RequestAccess {
     }
     return client.explain(
         view,
+        check,
         missing != null && client.hasValidCredentials(view)
             ? AccessProblems.forbidden(check.reported(missing))
             : client.unauthenticated(view));

@@ -1,7 +1,9 @@
 package io.lockstep.frontend.server;
 
+import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.frontend.auth.BearerToken;
 import io.lockstep.frontend.auth.Caller;
+import io.lockstep.frontend.auth.FirstUserAdvice;
 import io.lockstep.frontend.auth.Permissions;
 import io.lockstep.frontend.request.HeaderNames;
 import io.lockstep.frontend.request.Problem;
@@ -14,6 +16,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.service.Coordinator;
@@ -165,7 +168,15 @@ public final class RequestIdentity implements Supplier<Caller> {
     // Use the current user: the client may have been identified again since the key was read.
     RequestKey own = key == null ? null : new RequestKey(user(), key.text(), key.fingerprint());
     keyIgnored = own != null && ignores(own);
-    return new Request(get().principal().text(), keyIgnored ? null : own, command);
+    // The state machine lets no client without credentials change users.
+    boolean administers = command instanceof Command.ChangeAccess && isTrusted(control().view());
+    Principal principal = administers ? Principal.ADMINISTRATOR : get().principal();
+    return new Request(principal.text(), keyIgnored ? null : own, command);
+  }
+
+  /** See {@link Permissions#isTrusted}. */
+  public boolean isTrusted(KvView view) {
+    return Permissions.isTrusted(this, view);
   }
 
   /**
@@ -227,8 +238,12 @@ public final class RequestIdentity implements Supplier<Caller> {
   }
 
   /** Says in a refusal that the cluster lacks the client's user, if that is the cause. */
-  Problem explain(KvView view, Problem refusal) {
-    String advice = control().firstUserAdvice().of(view, get(), exchange.isSecure());
+  Problem explain(KvView view, AccessCheck check, Problem refusal) {
+    FirstUserAdvice first = control().firstUserAdvice();
+    String advice =
+        check.isAlwaysEnforced() && !get().isAuthenticated()
+            ? first.toManageUsers(view, get())
+            : first.of(view, get(), exchange.isSecure());
     if (advice != null) {
       // Without the field needs, which command lines show in place of the detail.
       return Problem.of(refusal.code(), advice);

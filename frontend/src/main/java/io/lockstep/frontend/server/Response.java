@@ -175,7 +175,7 @@ public final class Response {
     if (format == null) {
       problem.write(json, exchange.record().id(), revision, node.leader());
     } else {
-      status = format.write(json, problem);
+      status = format.write(json, problem, exchange.identity().authorization() != null);
     }
     if (problem.retryable()) {
       long seconds = Math.max(1, (problem.retryAfterMillis() + 999) / 1_000);

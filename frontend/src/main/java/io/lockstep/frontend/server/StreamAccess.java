@@ -3,8 +3,10 @@ package io.lockstep.frontend.server;
 import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.frontend.auth.Caller;
 import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.frontend.request.RequestOutcome;
+import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
 import io.lockstep.kv.command.Command;
@@ -140,6 +142,10 @@ public final class StreamAccess {
 
   /** The error if {@code view} refuses the client; null if it does not. */
   private @Nullable Problem refusal(KvView view) {
+    if (!client.needsToken()
+        && exchange.client() instanceof ClientIdentity.Refused(String reason)) {
+      return Problem.of(ProblemCode.CERTIFICATE_REQUIRED, reason);
+    }
     if (!client.isEnforced(view) && !client.needsToken() && !access.isGuardedAtPlainPort()) {
       return null;
     }

@@ -2,6 +2,7 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.raft.FullLink;
 import io.lockstep.raft.NodeId;
+import io.lockstep.service.AuditHealth;
 import io.lockstep.service.Bottlenecks;
 import io.lockstep.service.ClientLoad;
 import io.lockstep.service.FileShortage;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Names what holds a member back: its disk, links, snapshot, handshakes or open files. */
+/** Names what holds a member back: a disk, links, a snapshot, handshakes or open files. */
 final class BottleneckWarnings {
   private static final long SLOW_FORCE_MILLIS = 500;
 
@@ -63,6 +64,20 @@ final class BottleneckWarnings {
                   + member.text()
                   + " is nearly full while it writes a snapshot. It may fall behind, and large"
                   + " writes wait if it is the leader. Give it a larger heap.");
+    };
+  }
+
+  static List<String> ofAudit(NodeId member, AuditHealth audit, long reportAgeMillis) {
+    String remedy = " Free space on the disk of its --audit, and check its log.";
+    return switch (reportAgeMillis > REPORT_MILLIS_MAX ? AuditHealth.WRITING : audit) {
+      case WRITING -> List.of();
+      case FAILING ->
+          List.of(member + " cannot write its audit log, and keeps the lines in memory." + remedy);
+      case FULL ->
+          List.of(
+              member
+                  + " cannot write its audit log, and refuses writes except renewals and releases."
+                  + remedy);
     };
   }
 

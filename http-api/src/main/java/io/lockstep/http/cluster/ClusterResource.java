@@ -162,6 +162,7 @@ public final class ClusterResource {
         zones.put(member, report.zone());
         bottlenecks.addAll(BottleneckWarnings.of(member, report.bottlenecks(), age));
         bottlenecks.addAll(BottleneckWarnings.ofSnapshot(member, report.strain(), age));
+        bottlenecks.addAll(BottleneckWarnings.ofAudit(member, report.audit(), age));
         bottlenecks.addAll(BottleneckWarnings.ofClients(member, report.clients(), age));
         bottlenecks.addAll(
             BottleneckWarnings.ofFiles(member, report.files(), report.clients(), age));

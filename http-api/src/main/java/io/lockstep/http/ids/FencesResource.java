@@ -31,7 +31,7 @@ public final class FencesResource {
 
   /** Writes a page of {@code GET /v1/fences}. */
   public static void list(ListPage page) {
-    page.write(page.listings.fences(page.from()), token -> page.json.field("token", token));
+    page.write(page.listings::fences, token -> page.json.field("token", token));
   }
 
   public void show(Exchange exchange) {

@@ -33,7 +33,7 @@ public final class IdsResource {
 
   /** Writes a page of {@code GET /v1/ids}. */
   public static void list(ListPage page) {
-    page.write(page.listings.sequences(page.from()), sequence -> write(page.json, sequence));
+    page.write(page.listings::sequences, sequence -> write(page.json, sequence));
   }
 
   /** {@code GET /v1/ids/{name}}. */

@@ -40,7 +40,7 @@ public final class WorkerIdsResource {
 
   /** Writes a page of {@code GET /v1/worker-ids}. */
   public static void list(ListPage page) {
-    page.write(page.listings.pools(page.from()), pool -> writeItem(page, pool));
+    page.write(page.listings::pools, pool -> writeItem(page, pool));
   }
 
   private static void writeItem(ListPage page, WorkerPool pool) {

@@ -52,7 +52,7 @@ public final class OnceResource {
 
   /** Writes a page of {@code GET /v1/once}. */
   public static void list(ListPage page) {
-    page.write(page.listings.onces(page.from()), once -> writeItem(page, once));
+    page.write(page.listings::onces, once -> writeItem(page, once));
   }
 
   private static void writeItem(ListPage page, OncePeriods once) {

@@ -49,7 +49,7 @@ public final class LatchesResource {
   /** Writes a page of {@code GET /v1/latches}. */
   public static void list(ListPage page) {
     page.write(
-        page.listings.latches(page.from()),
+        page.listings::latches,
         latch ->
             page.json
                 .field("open", latch.open())

@@ -57,6 +57,12 @@ final class ForceRelease {
     query.finish();
     LockForce force = new LockForce(name, token, lease, reason);
     RequestKey key = RequestKeys.of(exchange, Bytes.EMPTY);
+    if (token == 0 && lease == null && key == null) {
+      throw Query.bad(
+          "force",
+          "needs token or lease, or the header Idempotency-Key, because a repeated request would"
+              + " end the grant of the next holder. GET on this path shows the token");
+    }
     exchange
         .access()
         .whenAllowed(

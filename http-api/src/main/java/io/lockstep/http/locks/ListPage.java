@@ -45,9 +45,22 @@ public final class ListPage {
 
   private final Range range;
   private final int bytesMax;
+  private final Function<Bytes, @Nullable Bytes> firstReadable;
   private int scanned;
 
-  ListPage(JsonWriter json, KvView view, boolean stale, Range range, int bytesMax) {
+  /**
+   * Begins a page.
+   *
+   * @param firstReadable the least name from the given one on that the client may read, or null
+   */
+  ListPage(
+      JsonWriter json,
+      KvView view,
+      boolean stale,
+      Range range,
+      int bytesMax,
+      Function<Bytes, @Nullable Bytes> firstReadable) {
+    this.firstReadable = firstReadable;
     this.json = json;
     this.view = view;
     this.listings = view.listings();
@@ -56,35 +69,38 @@ public final class ListPage {
     this.bytesMax = bytesMax;
   }
 
-  /** The least name that the page can contain. */
-  public Bytes from() {
-    return range.from();
-  }
-
   /** Writes a page of a table whose keys are the names, without a filter. */
-  public <V> void write(MapCursor<Bytes, V> cursor, Consumer<V> fields) {
-    write(cursor, name -> name, value -> true, fields);
+  public <V> void write(Function<Bytes, MapCursor<Bytes, V>> cursorAt, Consumer<V> fields) {
+    write(cursorAt, name -> name, value -> true, fields);
   }
 
   /**
    * Writes {@code items}, {@code next} and {@code more} into the open object.
    *
-   * @param cursor starts at {@link #from}
+   * @param cursorAt returns a cursor that starts at the given name
    * @param nameOf returns null for a key that comes after all keys of the list
    * @param fields writes all fields of an item except its name
    */
   public <K, V> void write(
-      MapCursor<K, V> cursor,
+      Function<Bytes, MapCursor<K, V>> cursorAt,
       Function<K, @Nullable Bytes> nameOf,
       Predicate<V> filter,
       Consumer<V> fields) {
     json.name("items").beginArray();
     Bytes last = null;
     int items = 0;
+    MapCursor<K, V> cursor = cursorAt.apply(range.from());
     for (MapCursor.Entry<K, V> entry = cursor.next(); entry != null; entry = cursor.next()) {
       Bytes name = nameOf.apply(entry.key());
-      if (name == null || !name.startsWith(range.prefix())) {
+      Bytes readable = name == null ? null : firstReadable.apply(name);
+      if (readable == null || !readable.startsWith(range.prefix())) {
         break;
+      }
+      if (!readable.equals(name)) {
+        // The field next must not reveal a hidden name, so the page cannot end here.
+        cursor = cursorAt.apply(readable);
+        scanned++;
+        continue;
       }
       boolean full = items == range.limit() || !hasRoom();
       if (full && last != null) {
@@ -92,12 +108,12 @@ public final class ListPage {
         return;
       }
       if (filter.test(entry.value())) {
-        json.begin().key("name", name);
+        json.begin().key("name", readable);
         fields.accept(entry.value());
         json.end();
         items++;
       }
-      last = name;
+      last = readable;
       scanned++;
     }
     json.endArray().field("more", false);

@@ -1,5 +1,6 @@
 package io.lockstep.http.locks;
 
+import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.PageCursor;
@@ -7,6 +8,7 @@ import io.lockstep.frontend.request.Query;
 import io.lockstep.frontend.resource.AcceptHeader;
 import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.Reads;
+import io.lockstep.frontend.resource.VisibleNames;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRange;
@@ -53,12 +55,12 @@ public final class ListResource {
     reads.read(
         exchange,
         consistency,
-        new Need.OnRange(kind, Verb.READ, KeyRange.prefix(range.prefix())),
+        checkOf(range.prefix()),
         (x, view) -> {
           if (sorted == null) {
             answer(x, view, stale, range, writer);
           } else {
-            new LockRanking(sorted, view.listings(), range)
+            new LockRanking(sorted, view.listings(), range, VisibleNames.of(x, view))
                 .scan(
                     x,
                     (first, count) ->
@@ -68,7 +70,14 @@ public final class ListResource {
         });
   }
 
-  private static void answer(
+  /** A list without a prefix shows the objects that the client may read. */
+  private AccessCheck checkOf(Bytes prefix) {
+    return prefix.isEmpty()
+        ? new AccessCheck.ForAnyName(kind)
+        : new AccessCheck.ForNeed(new Need.OnRange(kind, Verb.READ, KeyRange.prefix(prefix)));
+  }
+
+  private void answer(
       Exchange exchange,
       KvView view,
       boolean stale,
@@ -76,7 +85,10 @@ public final class ListResource {
       Consumer<ListPage> writer) {
     JsonWriter json = exchange.json().begin();
     int bytesMax = exchange.loop().options().sizes().pageBytesMax();
-    writer.accept(new ListPage(json, view, stale, range, bytesMax));
+    VisibleNames visible = VisibleNames.of(exchange, view);
+    writer.accept(
+        new ListPage(
+            json, view, stale, range, bytesMax, from -> visible.firstReadable(kind, from)));
     exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
   }
 

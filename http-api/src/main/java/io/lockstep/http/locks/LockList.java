@@ -41,7 +41,7 @@ record LockList(
   @Override
   public void accept(ListPage page) {
     page.write(
-        page.listings.locks(new LockName(kind, page.from())),
+        from -> page.listings.locks(new LockName(kind, from)),
         name -> name.kind() == kind ? name.text() : null,
         lock -> selects(page.listings, lock),
         lock -> write(page, lock));

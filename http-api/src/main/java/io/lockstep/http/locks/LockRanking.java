@@ -1,6 +1,7 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.frontend.request.Query;
+import io.lockstep.frontend.resource.VisibleNames;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.LockName;
@@ -51,11 +52,13 @@ final class LockRanking {
   private final LockList list;
   private final Listings listings;
   private final ListPage.Range range;
+  private final VisibleNames visible;
   private final MapCursor<LockName, Lock> cursor;
   private final TreeSet<Ranked> longest = new TreeSet<>(LONGEST_FIRST);
   private int count;
 
-  LockRanking(LockList list, Listings listings, ListPage.Range range) {
+  LockRanking(LockList list, Listings listings, ListPage.Range range, VisibleNames visible) {
+    this.visible = visible;
     this.list = list;
     this.listings = listings;
     this.range = range;
@@ -73,7 +76,7 @@ final class LockRanking {
         then.accept(longest.stream().map(Ranked::lock).toList(), count);
         return;
       }
-      if (list.selects(listings, lock)) {
+      if (visible.mayRead(lock.name()) && list.selects(listings, lock)) {
         add(lock);
       }
       scanned += 1 + Listings.waitersToScan(lock);

@@ -71,7 +71,8 @@ public final class AuthResource {
       int bytesMax = exchange.loop().options().sizes().pageBytesMax();
       writePermissions(json, exchange.identity().permissions(view).rights(), bytesMax);
     }
-    if (exchange.identity().permissions(view).allows(Need.on(ObjectKind.USER, Verb.READ))) {
+    if (exchange.identity().isTrusted(view)
+        || exchange.identity().permissions(view).allows(Need.on(ObjectKind.USER, Verb.READ))) {
       json.name("would_refuse").beginArray();
       for (RefusedRequests.Count count : refused.list()) {
         json.begin()

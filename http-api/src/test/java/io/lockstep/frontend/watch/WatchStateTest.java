@@ -324,7 +324,7 @@ class WatchStateTest {
       acquire(locks, "");
       String last = "%06d%s".formatted(locks - 1, suffix);
       assertEquals(
-          200, LONE.http().delete("/v1/locks/" + last + "?force=true&reason=test").status());
+          200, LONE.http().force("/v1/locks/" + last + "?force=true&reason=test").status());
       long after = revision();
       int seen = 0;
       int frames = 0;

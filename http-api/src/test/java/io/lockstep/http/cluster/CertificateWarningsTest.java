@@ -7,6 +7,7 @@ import io.lockstep.http.fixture.TestCertificates;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
+import io.lockstep.service.AuditHealth;
 import io.lockstep.service.Bottlenecks;
 import io.lockstep.service.ClientPorts;
 import io.lockstep.service.LevelSupport;
@@ -63,7 +64,8 @@ class CertificateWarningsTest {
         SnapshotStrain.NONE,
         null,
         LevelSupport.FRESH,
-        /* facesNetwork= */ false);
+        /* facesNetwork= */ false,
+        AuditHealth.WRITING);
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

@@ -57,7 +57,8 @@ class ForceReleaseTest {
         refused("DELETE", lock + "?force&reason=x&lease=7", 400, "bad-parameter"),
         refused("DELETE", lock + "?force&reason=x&why=y", 400, "unknown-parameter"),
         refused("DELETE", lock + "?force&reason=" + "x".repeat(257), 422, "not-allowed"),
-        refused("DELETE", lock + "?force&reason=x", 409, "not-holder"),
+        refused("DELETE", lock + "?force&reason=x", 400, "bad-parameter"),
+        refused("DELETE", lock + "?force&reason=x&token=1", 409, "not-holder"),
         refused("DELETE", "/v1/locks/?force&reason=x", 422, "name-length"),
         refused("GET", lock + "?history=yes", 400, "bad-parameter"));
   }
@@ -73,7 +74,7 @@ class ForceReleaseTest {
   @Test
   void formerHolderIsRefusedAfterAForcedRelease() throws Exception {
     long token = acquire("a", "victim");
-    Response forced = http.delete("/v1/locks/a?force=true&reason=host%20is%20gone");
+    Response forced = http.force("/v1/locks/a?force=true&reason=host%20is%20gone");
     assertEquals(200, forced.status(), forced.text());
     assertEquals("forced", forced.json().get("state").asText());
     assertEquals(token, forced.json().get("token").asLong());
@@ -92,7 +93,7 @@ class ForceReleaseTest {
   void forcedElectionGoesToTheNextCandidate() throws Exception {
     http.post("/v1/elections/e:campaign", "{\"owner\":\"hung\"}");
     http.post("/v1/elections/e:campaign", "{\"owner\":\"next\",\"keep\":true}");
-    assertEquals(200, http.delete("/v1/elections/e?force&reason=stuck").status());
+    assertEquals(200, http.force("/v1/elections/e?force&reason=stuck").status());
     assertEquals("next", http.get("/v1/elections/e").json().get("owner").asText());
     JsonNode history = http.get("/v1/elections/e?history").json();
     assertEquals("stuck", history.at("/history/0/reason").asText());
@@ -161,7 +162,7 @@ class ForceReleaseTest {
     JsonNode before = http.post(renew, "").json();
     assertEquals("[]", before.get("lost").toString());
     assertEquals(1, before.get("grants_held").asInt());
-    assertEquals(200, http.delete("/v1/locks/reported?force&reason=x").status());
+    assertEquals(200, http.force("/v1/locks/reported?force&reason=x").status());
     String lost =
         "[{\"kind\":\"lock\",\"name\":\"reported\",\"token\":" + grant.json().get("token") + "}]";
     JsonNode bulk = http.post("/v1/leases:renew", "{\"ids\":[" + lease + "]}").json();
@@ -180,8 +181,8 @@ class ForceReleaseTest {
         "/v1/locks/three | {} | {'mode':'shared','keep':true}",
         "/v1/semaphores/three | {'limit':3,'permits':3} | {'limit':3,'keep':true}"
       })
-  void leaseEndsOnlyOneOfThreeGrantsWithOneToken(String target, String blocker, String waiter)
-      throws Exception {
+  void tokenOrLeaseEndsOnlyOneOfThreeGrantsThatWereMadeTogether(
+      String target, String blocker, String waiter) throws Exception {
     JsonNode first = http.post(target + ":acquire", blocker.replace('\'', '"')).json();
     for (int i = 0; i < 3; i++) {
       assertEquals(202, http.post(target + ":acquire", waiter.replace('\'', '"')).status());
@@ -189,12 +190,14 @@ class ForceReleaseTest {
     http.post(target + ":release", "{\"token\":" + first.get("token") + "}");
     JsonNode holders = http.get(target).json().get("holders");
     List<String> leases = new ArrayList<>(holders.findValuesAsText("lease"));
-    String force = target + "?force&reason=x&token=" + holders.get(0).get("token");
+    String force = target + "?force&reason=x";
 
-    assertEquals("ambiguous-token", http.delete(force).json().path("code").asText());
-    Response forced = http.delete(force + "&lease=" + leases.remove(1));
+    Response byLease = http.delete(force + "&lease=" + leases.removeLast());
+    Response byToken = http.delete(force + "&token=" + holders.get(1).get("token"));
+    leases.removeLast();
 
-    assertEquals(1, forced.json().path("holders").asInt(), forced.text());
+    assertEquals(1, byLease.json().path("holders").asInt(), byLease.text());
+    assertEquals(1, byToken.json().path("holders").asInt(), byToken.text());
     assertEquals(leases, http.get(target).json().get("holders").findValuesAsText("lease"));
   }
 }

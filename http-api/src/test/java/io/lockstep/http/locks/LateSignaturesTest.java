@@ -12,6 +12,7 @@ import io.lockstep.kv.lock.LockView;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.testing.Waiting;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -67,10 +68,16 @@ class LateSignaturesTest {
   }
 
   private static void send(
-      RawHttpClient.Connection connection, String method, String target, String body)
+      RawHttpClient.Connection connection,
+      String method,
+      String target,
+      String body,
+      String... headers)
       throws Exception {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-    connection.send(method, target, bytes, "Request-Timeout: 100ms");
+    String[] all = Arrays.copyOf(headers, headers.length + 1);
+    all[headers.length] = "Request-Timeout: 100ms";
+    connection.send(method, target, bytes, all);
   }
 
   private LockView view() {
@@ -107,9 +114,10 @@ class LateSignaturesTest {
    * Commits a command without applying it. The node cannot confirm its state until it applies the
    * command.
    */
-  private void commitWithoutApplying(String method, String target, String body) throws Exception {
+  private void commitWithoutApplying(String method, String target, String body, String... headers)
+      throws Exception {
     long before = LONE.node().raft.status().commitIndex();
-    send(LONE.http().connect(), method, target, body);
+    send(LONE.http().connect(), method, target, body, headers);
     Waiting.until(
         "the command is committed", () -> LONE.node().raft.status().commitIndex() > before);
   }
@@ -151,7 +159,8 @@ class LateSignaturesTest {
   @Test
   void forciblyReleasedGrantIsNotSigned() throws Exception {
     try (RawHttpClient.Connection waiter = grantToWaiter("forced")) {
-      commitWithoutApplying("DELETE", "/v1/locks/forced?force=true&reason=test", "");
+      String force = "/v1/locks/forced?force=true&reason=test";
+      commitWithoutApplying("DELETE", force, "", RawHttpClient.newIdempotencyKey());
       notifyService.countDown();
       awaitSigning();
       resumeApplying.countDown();

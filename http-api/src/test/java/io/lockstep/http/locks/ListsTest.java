@@ -314,7 +314,11 @@ class ListsTest {
       post("/v1/locks/team/a:acquire", QUEUED, ann);
       String second = post("/v1/locks/team/b:acquire", HOUR, ann).get("lease").asText();
       assertEquals("ann", fields(only("/v1/locks?prefix=team/a", ann), "holders/0/user"));
-      for (String target : List.of("locks", "locks?prefix=team", "elections?prefix=team/")) {
+      for (String target : List.of("/v1/locks", "/v1/locks?sort=held")) {
+        List<String> names = page(target, ann).get("items").findValuesAsText("name");
+        assertEquals(List.of("team/a", "team/b"), names.stream().sorted().toList(), target);
+      }
+      for (String target : List.of("elections", "locks?prefix=team", "elections?prefix=team/")) {
         assertEquals("forbidden", code("/v1/" + target, ann), target);
       }
       assertEquals("forbidden", code("/v1/leases", ann));

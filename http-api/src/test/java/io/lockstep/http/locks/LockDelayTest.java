@@ -55,8 +55,7 @@ class LockDelayTest {
       byte[] body = "{\"wait\":\"20s\"}".getBytes(StandardCharsets.UTF_8);
       waiting.send("POST", "/v1/locks/a:acquire", body);
       Waiting.until("the request waits", () -> lock().get("queue_length").asInt() == 1);
-      Response forced =
-          LONE.http().call("DELETE", "/v1/locks/a?force=true&reason=known+dead", new byte[0]);
+      Response forced = LONE.http().force("/v1/locks/a?force=true&reason=known+dead");
       assertEquals(200, forced.status(), forced.text());
       assertEquals(0, forced.json().get("holders").asInt());
       assertEquals(200, waiting.answer(false).status());

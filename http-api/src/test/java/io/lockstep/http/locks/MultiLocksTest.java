@@ -163,8 +163,7 @@ class MultiLocksTest {
   @Test
   void forcedReleaseOfOneLockReleasesAllOfItsGrant() throws Exception {
     acquire("{\"names\":[\"x\",\"y\"],\"ttl\":\"1h\"}");
-    Response forced =
-        LONE.http().call("DELETE", "/v1/locks/x?force=true&reason=stuck", new byte[0]);
+    Response forced = LONE.http().force("/v1/locks/x?force=true&reason=stuck");
     assertEquals(200, forced.status(), forced.text());
     assertEquals("free", lock("y").get("state").asText());
     JsonNode past = LONE.http().get("/v1/locks/y?history").json().get("history").get(0);

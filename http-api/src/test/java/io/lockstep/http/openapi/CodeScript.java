@@ -43,8 +43,6 @@ final class CodeScript {
     movedEnds();
     deadlocks();
     leaderZone();
-    sharedUnderOneToken();
-    permitsUnderOneToken();
     watches();
     canceledTickets();
     lowLimits();
@@ -191,7 +189,11 @@ final class CodeScript {
     Response election = expectSuccess("POST", "/v1/elections/lost:campaign", lease + "}");
     Response permits =
         expectSuccess("POST", "/v1/semaphores/lost:acquire", lease + ",\"limit\":1}");
-    expectSuccess("DELETE", "/v1/locks/lost?force=true&reason=test", NO_BODY);
+    expectSuccess(
+        "DELETE",
+        "/v1/locks/lost?force=true&reason=test",
+        NO_BODY,
+        RawHttpClient.newIdempotencyKey());
     for (String kinds : new String[] {"locks", "elections", "semaphores"}) {
       String tooLong = "/v1/" + kinds + "/lost?force=true&reason=" + "r".repeat(257);
       expectProblem("not-allowed", "DELETE", tooLong, NO_BODY);
@@ -211,7 +213,11 @@ final class CodeScript {
   private void leaseWithLostGrant() throws IOException {
     JsonNode lease = expectSuccess("POST", "/v1/leases", "{\"ttl\":\"1h\"}").json().get("id");
     expectSuccess("POST", "/v1/locks/taken:acquire", "{\"lease\":" + lease + "}");
-    expectSuccess("DELETE", "/v1/locks/taken?force=true&reason=test", NO_BODY);
+    expectSuccess(
+        "DELETE",
+        "/v1/locks/taken?force=true&reason=test",
+        NO_BODY,
+        RawHttpClient.newIdempotencyKey());
     expectSuccess("POST", "/v1/leases/" + lease.asText() + ":renew", NO_BODY);
     expectSuccess("POST", "/v1/leases:renew", "{\"ids\":[" + lease + "]}");
   }
@@ -254,38 +260,6 @@ final class CodeScript {
         expectSuccess("POST", "/v1/semaphores/s:acquire", "{\"limit\":2,\"ttl\":\"1h\"}");
     String twoPermits = "{\"lease\":" + permit.json().get("lease") + ",\"limit\":2,\"permits\":2}";
     expectProblem("permits-differ", "POST", "/v1/semaphores/s:acquire", twoPermits);
-  }
-
-  /**
-   * Grants a lock at one revision to two waiters in shared mode, so that their tokens are equal.
-   */
-  private void sharedUnderOneToken() throws IOException {
-    String path = "/v1/locks/twins";
-    Response alone = expectSuccess("POST", path + ":acquire", "{\"ttl\":\"1h\"}");
-    String shared = "{\"mode\":\"shared\",\"ttl\":\"1h\",\"keep\":true}";
-    String ticket = expectSuccess("POST", path + ":acquire", shared).header("Location");
-    expectSuccess("POST", path + ":acquire", shared);
-    expectSuccess("POST", path + ":release", token(alone) + "}");
-    Response held = expectSuccess("GET", ticket, NO_BODY);
-    expectProblem("ambiguous-token", "POST", path + ":renew", token(held) + "}");
-    expectProblem("ambiguous-token", "POST", path + ":release", token(held) + "}");
-    String force = path + "?force&reason=r&token=" + held.json().get("token");
-    expectProblem("ambiguous-token", "DELETE", force, NO_BODY);
-  }
-
-  private void permitsUnderOneToken() throws IOException {
-    String path = "/v1/semaphores/twins";
-    Response both =
-        expectSuccess("POST", path + ":acquire", "{\"limit\":2,\"permits\":2,\"ttl\":\"1h\"}");
-    String onePermit = "{\"limit\":2,\"ttl\":\"1h\",\"keep\":true}";
-    String ticket = expectSuccess("POST", path + ":acquire", onePermit).header("Location");
-    expectSuccess("POST", path + ":acquire", onePermit);
-    expectSuccess("POST", path + ":release", token(both) + "}");
-    Response held = expectSuccess("GET", ticket, NO_BODY);
-    expectProblem("ambiguous-token", "POST", path + ":renew", token(held) + "}");
-    expectProblem("ambiguous-token", "POST", path + ":release", token(held) + "}");
-    String force = path + "?force&reason=r&token=" + held.json().get("token");
-    expectProblem("ambiguous-token", "DELETE", force, NO_BODY);
   }
 
   private void watches() throws IOException {

@@ -245,7 +245,7 @@ final class StateScript {
       request(200, "POST", "/v1/locks/many:acquire", "{\"mode\":\"shared\"}");
     }
     request(200, "GET", "/v1/locks/many", "");
-    request(200, "DELETE", "/v1/locks/many?force=true&reason=x", "");
+    request(200, "DELETE", "/v1/locks/many?force=true&reason=x", "", "Idempotency-Key: force");
     request(200, "GET", "/v1/locks/many?history", "");
     request(504, "GET", lock + "?min_revision=99999", "", SHORT_TIMEOUT);
     request(422, "GET", "/v1/locks/" + "k".repeat(1025), "");

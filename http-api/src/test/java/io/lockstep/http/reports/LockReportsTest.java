@@ -132,7 +132,7 @@ class LockReportsTest {
     assertEquals(
         423, http.post("/v1/locks/l:acquire", "{\"wait\":\"50ms\",\"owner\":\"hasty\"}").status());
     Waiting.until("the report", () -> problems().toString().contains("hung has held the lock l"));
-    assertEquals(200, http.delete("/v1/locks/l?force&reason=stuck").status());
+    assertEquals(200, http.force("/v1/locks/l?force&reason=stuck").status());
     assertEquals(List.of(), problems());
     JsonNode history = get("/v1/changes/l?kind=lock");
     assertEquals(List.of("hasty", "hung", "next"), history.findValuesAsText("owner"));

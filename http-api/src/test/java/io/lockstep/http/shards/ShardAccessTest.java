@@ -80,9 +80,10 @@ class ShardAccessTest {
   void otherGroupsStayHidden() throws Exception {
     groups.join("orders", 1, "a", ann);
     String lease = groups.join("orders/secret", 1, "hidden", boss);
+    assertEquals(List.of("orders"), http.get("/v1/shards", ann).json().findValuesAsText("name"));
     for (String target :
         List.of(
-            "shards",
+            "shards?prefix=orders",
             "shards/orders/secret",
             "shards/absent",
             "changes/orders/secret?kind=shard",

@@ -46,6 +46,7 @@ public final class Defaults implements IDefaultValueProvider {
           "LOCKSTEP_JAVA_HOME",
           "LOCKSTEP_LOCK_NAME",
           "LOCKSTEP_LOCK_TOKEN",
+          "LOCKSTEP_REMOVED_MAY_JOIN",
           "LOCKSTEP_RUN",
           "LOCKSTEP_SHARD",
           "LOCKSTEP_SHARD_COUNT",

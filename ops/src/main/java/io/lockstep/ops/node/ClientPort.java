@@ -2,6 +2,7 @@ package io.lockstep.ops.node;
 
 import io.lockstep.etcd.port.EtcdProtocol;
 import io.lockstep.frontend.accept.AcceptGate;
+import io.lockstep.frontend.auth.RemovedMembers;
 import io.lockstep.frontend.server.AccessOptions;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.HttpService;
@@ -124,6 +125,9 @@ final class ClientPort {
             metrics,
             access(checks),
             new EtcdProtocol());
+    if (audit != null) {
+      coordinator.reports().reportAudit(audit::health);
+    }
     listen(http, coordinator, metrics, checks);
     Future<Void> handedOver = starting.close();
     // Until then, a client could find the node ready and afterwards starting. But the hand-over
@@ -222,7 +226,7 @@ final class ClientPort {
       checks.tokenIssuer(tokens);
     }
     audit = auditPath == null ? null : AuditFile.open(auditPath);
-    return new AccessOptions(audit, tokens);
+    return new AccessOptions(audit, tokens, "1".equals(System.getenv(RemovedMembers.VARIABLE)));
   }
 
   /** Opens the admin socket. A failure, for example a path that is too long, is only logged. */

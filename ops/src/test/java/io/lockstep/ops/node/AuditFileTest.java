@@ -3,6 +3,7 @@ package io.lockstep.ops.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.ops.config.StartupException;
+import io.lockstep.service.AuditHealth;
 import io.lockstep.testing.LogsError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,16 +47,24 @@ class AuditFileTest {
   }
 
   @Test
-  void repeatedFailuresCountOnlyTheLostLines() throws IOException, StartupException {
+  void linesWaitThroughFailuresAndFillTheLog() throws IOException, StartupException {
     Path file = directory.resolve("audit.log");
     AuditFile log = AuditFile.open(file);
     log.close(PATIENCE); // From here on, only the test writes batches.
     Files.delete(file);
     Files.createDirectory(file);
-    log.writeBatch(List.of("{}"));
-    log.writeBatch(List.of("{}"));
+    log.writeBatch(List.of("first"));
+    log.write("second");
+    log.writeBatch(List.of());
+    assertEquals(AuditHealth.FAILING, log.health());
+    String large = "x".repeat(AuditFile.CHARACTERS_MAX / 2);
+    log.write(large);
+    assertEquals(AuditHealth.FULL, log.health());
+
     Files.delete(file);
-    log.writeBatch(List.of("{}"));
-    assertEquals(List.of("{}", "{\"dropped_lines\":2}"), Files.readAllLines(file));
+    log.writeBatch(List.of());
+
+    assertEquals(List.of("first", "second", large), Files.readAllLines(file));
+    assertEquals(AuditHealth.WRITING, log.health());
   }
 }

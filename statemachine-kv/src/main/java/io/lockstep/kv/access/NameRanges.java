@@ -71,7 +71,7 @@ final class NameRanges {
   }
 
   /** The first range whose end is greater than {@code name}; null if there is none. */
-  private @Nullable KeyRange firstEndingAfter(Bytes name) {
+  @Nullable KeyRange firstEndingAfter(Bytes name) {
     int low = 0;
     int high = ranges.size();
     while (low < high) {

@@ -109,6 +109,15 @@ public final class Rights {
     return unlimited ? Permission.ALL_NAMES : ranges(on, verb).rangeOf(name);
   }
 
+  /** The least name from {@code from} on for which {@code verb} is allowed; null for none. */
+  public @Nullable Bytes firstAllowed(ObjectKind on, Verb verb, Bytes from) {
+    KeyRange range = unlimited ? Permission.ALL_NAMES : ranges(on, verb).firstEndingAfter(from);
+    if (range == null) {
+      return null;
+    }
+    return range.contains(from) ? from : range.from();
+  }
+
   /** The ranges in which {@code verb} is allowed, in ascending order. */
   public List<KeyRange> allowedRanges(ObjectKind on, Verb verb) {
     return unlimited ? List.of(Permission.ALL_NAMES) : ranges(on, verb).list();

@@ -2,6 +2,7 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.PublishKey;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.MemberPublicKey;
 import io.lockstep.kv.command.Result;
@@ -14,6 +15,7 @@ import io.lockstep.raft.Membership;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.codec.MembershipCodec;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies changes to the membership and to the members' client addresses and public keys. */
@@ -32,12 +34,9 @@ final class MemberCommands {
     MemberTable known = draft.members;
     // The table lists no members before the first membership change: derive them from the change.
     MemberTable before =
-        known.members().isEmpty()
-            ? new MemberTable(
-                MemberTable.before(next), known.addresses(), known.keys(), known.leaderZone())
-            : known;
+        known.members().isEmpty() ? known.withMembers(MemberTable.before(next)) : known;
     MemberTable after = before.with(next, replacedKeyExpiryMillis(draft));
-    draft.members = after;
+    draft.members = draft.level >= Level.ELEVENTH ? withRemovals(before, after) : after;
     for (MemberEntry member : after.members()) {
       MemberRole role = before.role(member.id());
       if (role == null) {
@@ -52,6 +51,15 @@ final class MemberCommands {
       }
     }
     draft.closeRevision();
+  }
+
+  /** Records the ids that have left, and forgets those that have returned. */
+  private static MemberTable withRemovals(MemberTable before, MemberTable after) {
+    return after.withRemoved(
+        Stream.concat(before.removed().stream(), before.members().stream().map(MemberEntry::id))
+            .filter(id -> after.role(id) == null)
+            .distinct()
+            .toList());
   }
 
   /**

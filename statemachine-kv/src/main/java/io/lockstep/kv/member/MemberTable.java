@@ -6,13 +6,14 @@ import io.lockstep.raft.Membership;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members, the URLs at which clients reach them, and their public keys. Immutable. Its size is
- * bounded, so it does not count against the quota.
+ * The members, the URLs at which clients reach them, and their public keys. Immutable. Only a
+ * change of the membership makes it grow without a bound, so it does not count against the quota.
  *
  * @param members sorted by id; empty until the cluster's first membership change, because the log
  *     does not contain the initial members
@@ -20,15 +21,18 @@ import org.jspecify.annotations.Nullable;
  * @param keys the public keys of the members, and of removed members whose signed grants may still
  *     be valid
  * @param leaderZone the zone in which the leader should be; empty for no preference
+ * @param removed the ids that have left the cluster and have not returned, sorted. Their
+ *     certificates have no rights
  */
 public record MemberTable(
     List<MemberEntry> members,
     List<ClientAddress> addresses,
     PublicKeyTable keys,
-    String leaderZone) {
+    String leaderZone,
+    List<NodeId> removed) {
   /** Nothing is known about the members. */
   public static final MemberTable EMPTY =
-      new MemberTable(List.of(), List.of(), PublicKeyTable.EMPTY, "");
+      new MemberTable(List.of(), List.of(), PublicKeyTable.EMPTY, "", List.of());
 
   /** The maximum number of members, even during a joint configuration. */
   public static final int MEMBERS_MAX = 2 * Membership.VOTERS_MAX + Membership.LEARNERS_MAX;
@@ -74,7 +78,7 @@ public record MemberTable(
     List<ClientAddress> all = new ArrayList<>(addresses);
     all.removeIf(known -> known.id().equals(id));
     all.add(new ClientAddress(id, url));
-    return new MemberTable(members, all, keys, leaderZone);
+    return new MemberTable(members, all, keys, leaderZone, removed);
   }
 
   /**
@@ -93,17 +97,33 @@ public record MemberTable(
    * @param untilMillis the cluster time at which the member's previous key expires
    */
   public MemberTable withKey(NodeId id, Bytes key, long nowMillis, long untilMillis) {
-    return new MemberTable(
-        members, addresses, keys.with(id, key, nowMillis, untilMillis), leaderZone);
+    return withKeys(keys.with(id, key, nowMillis, untilMillis));
   }
 
   public MemberTable withLeaderZone(String zone) {
-    return new MemberTable(members, addresses, keys, zone);
+    return new MemberTable(members, addresses, keys, zone, removed);
+  }
+
+  public MemberTable withMembers(List<MemberEntry> changed) {
+    return new MemberTable(changed, addresses, keys, leaderZone, removed);
+  }
+
+  public MemberTable withKeys(PublicKeyTable changed) {
+    return new MemberTable(members, addresses, changed, leaderZone, removed);
+  }
+
+  public MemberTable withRemoved(List<NodeId> ids) {
+    return new MemberTable(members, addresses, keys, leaderZone, ids.stream().sorted().toList());
+  }
+
+  /** Whether this id has left the cluster, and has not returned. */
+  public boolean isRemoved(NodeId id) {
+    return Collections.binarySearch(removed, id) >= 0;
   }
 
   /** Returns this table without the public keys that have expired at {@code nowMillis}. */
   public MemberTable withoutExpiredKeys(long nowMillis) {
-    return new MemberTable(members, addresses, keys.withoutExpired(nowMillis), leaderZone);
+    return withKeys(keys.withoutExpired(nowMillis));
   }
 
   /**
@@ -130,7 +150,8 @@ public record MemberTable(
         newMembers,
         newAddresses,
         keys.afterChange(membership::isMember, keysUntilMillis),
-        leaderZone);
+        leaderZone,
+        removed);
   }
 
   /**
@@ -164,6 +185,7 @@ public record MemberTable(
     if (!leaderZone.isEmpty()) {
       digest.add(leaderZone);
     }
+    removed.forEach(id -> digest.add(id.text()));
     return digest.value();
   }
 }

@@ -55,7 +55,28 @@ public final class MemberTableCodec {
       addresses.add(new ClientAddress(last, Fields.address(item)));
       item.end();
     }
-    return new MemberTable(members, addresses, PublicKeyTable.EMPTY, "");
+    return new MemberTable(members, addresses, PublicKeyTable.EMPTY, "", List.of());
+  }
+
+  public static void writeRemoved(ItemWriter out, MemberTable table) throws IOException {
+    Fields.writeCount(out, table.removed().size());
+    for (NodeId id : table.removed()) {
+      out.begin().text(id.text());
+      out.end();
+    }
+  }
+
+  /** Returns {@code table} with the ids of the removed members. */
+  public static MemberTable readRemoved(ItemReader in, MemberTable table) throws IOException {
+    List<NodeId> removed = new ArrayList<>();
+    NodeId last = null;
+    for (long left = Fields.readCount(in); left > 0; left--) {
+      ByteReader item = in.next();
+      last = Fields.ascending(last, Fields.node(item));
+      removed.add(last);
+      item.end();
+    }
+    return table.withRemoved(removed);
   }
 
   private static long readCount(ItemReader in) throws IOException {

@@ -77,7 +77,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The history is compacted. So a watch from any old revision reports a gap, even if this
  *       state does not contain that revision.
  *   <li>The members, their public keys and the zone of the leader are removed, because they belong
- *       to the old cluster.
+ *       to the old cluster. The ids of removed members stay, so that their certificates get no
+ *       rights again.
  *   <li>Schedules of backups stay, but lose their claim, their last backup and their last failure.
  *       So the new cluster gets a backup at once, or reports that one is overdue.
  *   <li>Keys, latches, finished periods, limits, users, roles, the level and stored answers stay.
@@ -170,7 +171,7 @@ public final class NewEpoch {
         workers(),
         periods,
         before.shards().withoutWorkers(),
-        MemberTable.EMPTY,
+        MemberTable.EMPTY.withRemoved(before.members().removed()),
         access(leases),
         backups(),
         before.tree().inNewEpoch(offset.revision(), committed, now),

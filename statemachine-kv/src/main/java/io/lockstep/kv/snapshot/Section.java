@@ -10,7 +10,6 @@ import io.lockstep.kv.command.Zones;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.KeySpaceCodec;
 import io.lockstep.kv.key.StampCodec;
-import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.member.MemberTableCodec;
 import io.lockstep.kv.member.PublicKeyTableCodec;
 import io.lockstep.kv.primitive.LatchOnceTableCodec;
@@ -182,7 +181,14 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.SEVENTH,
               ContentionSection::write,
-              ContentionSection::read));
+              ContentionSection::read),
+          new Section(
+              27,
+              "removed members",
+              1,
+              Level.ELEVENTH,
+              (state, out) -> MemberTableCodec.writeRemoved(out, state.members()),
+              (in, state) -> state.members = MemberTableCodec.readRemoved(in, state.members)));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {
@@ -264,8 +270,6 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
   }
 
   private static void readPublicKeys(ItemReader in, StateBuilder state) throws IOException {
-    MemberTable members = state.members;
-    state.members =
-        new MemberTable(members.members(), members.addresses(), PublicKeyTableCodec.read(in), "");
+    state.members = state.members.withKeys(PublicKeyTableCodec.read(in));
   }
 }

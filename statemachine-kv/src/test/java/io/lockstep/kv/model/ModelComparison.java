@@ -128,6 +128,7 @@ public final class ModelComparison {
   }
 
   private void compareMembers() {
+    assertEquals(List.copyOf(model.members.removed), view.members().removed());
     assertEquals(model.members.leaderZone, view.members().leaderZone());
     assertEquals(model.members.roles.size(), view.members().members().size(), "members");
     model.members.roles.forEach((id, role) -> assertEquals(role, view.members().role(id)));

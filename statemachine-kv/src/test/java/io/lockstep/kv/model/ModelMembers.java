@@ -12,6 +12,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.codec.MembershipCodec;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Contract (Revisions and history): the members after the first start. */
 public final class ModelMembers {
@@ -26,6 +27,8 @@ public final class ModelMembers {
    * NO_END}.
    */
   public final TreeMap<NodeId, TreeMap<Bytes, Long>> keys = new TreeMap<>();
+
+  public final TreeSet<NodeId> removed = new TreeSet<>();
 
   public String leaderZone = "";
 
@@ -53,6 +56,10 @@ public final class ModelMembers {
         .filter(contact -> !contact.client().isEmpty())
         .forEach(contact -> addresses.putIfAbsent(contact.id(), contact.client()));
     addresses.keySet().retainAll(roles.keySet());
+    if (model.level >= 11) {
+      removed.addAll(before.keySet());
+      removed.removeAll(roles.keySet());
+    }
     keys.forEach((id, nodeKeys) -> {
       if (!roles.containsKey(id)) {
         retire(nodeKeys);

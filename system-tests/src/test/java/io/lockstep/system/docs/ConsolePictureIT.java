@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
@@ -192,7 +193,14 @@ class ConsolePictureIT {
   }
 
   private static void send(TestNodeProcess node, String method, String path, String body) {
-    Http.Answer answer = Http.send(method, node.uri(path), body, Duration.ofSeconds(30));
+    Http.Answer answer =
+        Http.send(
+            method,
+            node.uri(path),
+            body,
+            Duration.ofSeconds(30),
+            "Idempotency-Key",
+            UUID.randomUUID().toString());
     assertEquals(2, answer.status() / 100, answer.toString());
   }
 }

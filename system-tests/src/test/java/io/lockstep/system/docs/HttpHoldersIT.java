@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -225,7 +226,15 @@ class HttpHoldersIT {
   }
 
   private Http.Answer send(String method, String path, String body) {
-    return Http.send(method, healthy.uri(path), body, Program.BOUND, "Request-Timeout", "60s");
+    return Http.send(
+        method,
+        healthy.uri(path),
+        body,
+        Program.BOUND,
+        "Request-Timeout",
+        "60s",
+        "Idempotency-Key",
+        UUID.randomUUID().toString());
   }
 
   private String lock(String script) {

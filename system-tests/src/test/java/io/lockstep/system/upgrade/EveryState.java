@@ -110,7 +110,13 @@ public final class EveryState {
     client.post(shared + ":acquire", "{" + DAY + ",\"mode\":\"shared\",\"owner\":\"b\"}");
     String forced = at("locks", "forced");
     client.post(forced + ":acquire", "{" + DAY + "}");
-    client.expect(200, "DELETE", forced + "?force=true&reason=it+hangs", "");
+    client.expect(
+        200,
+        "DELETE",
+        forced + "?force=true&reason=it+hangs",
+        "",
+        "Idempotency-Key",
+        prefix + "force");
     reads.add(forced + "?history");
     String names = "{" + DAY + ",\"names\":[\"%1$sx\",\"%1$sy\"]".formatted(prefix);
     client.post("/v1/locks:acquire", names + ",\"owner\":\"several\"}");

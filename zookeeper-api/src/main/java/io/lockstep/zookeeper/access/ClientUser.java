@@ -81,7 +81,9 @@ public final class ClientUser {
 
   /** Why the client gets no answers; null if it gets them. */
   public @Nullable String refusalOfRequests(KvView view) {
-    if (certificate instanceof ClientIdentity.Refused(String reason)) {
+    if (certificate != null
+        && port.control.removedMembers().check(certificate)
+            instanceof ClientIdentity.Refused(String reason)) {
       return reason;
     }
     if (isLoggedIn) {

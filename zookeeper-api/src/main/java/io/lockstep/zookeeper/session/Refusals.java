@@ -32,6 +32,7 @@ final class Refusals {
     return switch (refusal) {
       case SHUTTING_DOWN -> "this node is stopping";
       case DIVERGED -> "this node's state differs from that of the other members";
+      case AUDIT_LOG_FULL -> "this node cannot write its audit log";
       case BEHIND -> RecoveryProblem.BEHIND;
       case TOO_LARGE -> "the request does not fit into a log entry";
       case OVERLOADED -> "this node is overloaded";

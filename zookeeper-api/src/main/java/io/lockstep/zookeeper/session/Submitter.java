@@ -172,7 +172,7 @@ final class Submitter {
 
   static boolean isFinal(RequestRefusal refusal) {
     return switch (refusal) {
-      case TOO_LARGE, SHUTTING_DOWN, DIVERGED, BEHIND -> true;
+      case TOO_LARGE, SHUTTING_DOWN, DIVERGED, AUDIT_LOG_FULL, BEHIND -> true;
       case NO_LEADER, OVERLOADED, NO_SPACE, NOT_CONFIRMED, NOT_REACHED -> false;
     };
   }

@@ -3,6 +3,7 @@ package io.lockstep.zookeeper.sim;
 import io.lockstep.frontend.auth.LoginQueue;
 import io.lockstep.frontend.connection.UnsentLimit;
 import io.lockstep.frontend.server.AccessControl;
+import io.lockstep.frontend.server.AccessOptions;
 import io.lockstep.frontend.server.PasswordWorkers;
 import io.lockstep.frontend.server.RequestMemory;
 import io.lockstep.kv.command.AppliedResult;
@@ -72,7 +73,10 @@ public final class SimPort implements ClientLoop {
     return new SessionParts(
         coordinator,
         new PortAccess(
-            coordinator, new AccessControl(coordinator, null, passwords), null, PortRules.DEFAULT),
+            coordinator,
+            new AccessControl(coordinator, AccessOptions.NONE, passwords),
+            null,
+            PortRules.DEFAULT),
         timeouts,
         new RequestMemory(MEMORY_BYTES),
         new UnsentLimit(MEMORY_BYTES),

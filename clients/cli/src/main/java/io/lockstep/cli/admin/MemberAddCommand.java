@@ -129,7 +129,10 @@ public final class MemberAddCommand extends AdminCommand {
       command.addAll(List.of("--tls", id));
       output()
           .note(
-              "the node needs the folder that 'lockstep certs node " + id + " --host NAME' writes");
+              ("the node needs the folder that 'lockstep certs node %s --host NAME' writes. If the"
+                      + " cluster has removed this id before, also give --join-token-file with an"
+                      + " administrator's token")
+                  .formatted(id));
     } else if (needsToken(get("/v1/auth"))) {
       command.addAll(List.of("--join-token-file", "join.token"));
       output()

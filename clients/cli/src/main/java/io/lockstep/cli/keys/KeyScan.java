@@ -1,9 +1,11 @@
 package io.lockstep.cli.keys;
 
+import io.lockstep.client.Bytes;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.KeyValues;
 import io.lockstep.client.Page;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +24,20 @@ final class KeyScan implements Iterator<KeyValue> {
   /** Null if the pages so far reach the limit. */
   private @Nullable Background<Page> following;
 
+  /** Scans keys that the caller has read. */
+  KeyScan(List<KeyValue> first, long count, long revision) {
+    this.items = first.iterator();
+    this.revision = revision;
+    this.count = count;
+    this.limit = first.size();
+  }
+
   /** Reads the first page. */
   KeyScan(KeyValues keys, String prefix, long limit) {
+    this(keys, Bytes.of(prefix), limit);
+  }
+
+  KeyScan(KeyValues keys, Bytes prefix, long limit) {
     Page page = keys.page(prefix, (int) Math.min(limit, PAGE_KEYS));
     this.items = page.items().iterator();
     this.revision = page.revision();

@@ -10,6 +10,8 @@ import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
+import io.lockstep.client.KeyValues;
+import io.lockstep.client.LockstepException;
 import io.lockstep.client.Stamp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +42,7 @@ public final class ListCommand extends ClusterCommand {
     if (limit < 1) {
       throw CommandException.usage("--limit is " + limit + ": give at least 1");
     }
-    KeyScan scan = new KeyScan(state.keys(lockstep(), invocation(), output()), prefix, limit);
+    KeyScan scan = scan(state.keys(lockstep(), invocation(), output()));
     if (output().isJson()) {
       KeyOutput.writeAll(scan, this::json, output()::line);
       return ExitStatus.OK;
@@ -55,6 +57,20 @@ public final class ListCommand extends ClusterCommand {
       output().note("listed " + limit + " of " + scan.count() + " keys");
     }
     return ExitStatus.OK;
+  }
+
+  private KeyScan scan(KeyValues keys) {
+    try {
+      return new KeyScan(keys, prefix, limit);
+    } catch (LockstepException refused) {
+      if (!prefix.isEmpty() || !refused.code().equals("forbidden")) {
+        throw refused;
+      }
+      KeyScan readable =
+          ReadableKeys.scan(lockstep().http(), keys, limit).orElseThrow(() -> refused);
+      output().note("this lists only the prefixes and keys that your permissions name");
+      return readable;
+    }
   }
 
   private Json json(KeyValue item) {

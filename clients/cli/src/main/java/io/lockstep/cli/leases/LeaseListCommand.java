@@ -8,6 +8,7 @@ import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public final class LeaseListCommand extends AdminCommand {
   protected int run() {
     List<Json> leases;
     try (Progress progress = output().progress(() -> "reading the list")) {
-      leases = getAll(this::request, "leases");
+      leases = readableLeases();
     }
     if (output().isJson()) {
       output().json(Json.object().put("leases", leases));
@@ -42,6 +43,19 @@ public final class LeaseListCommand extends AdminCommand {
       output().print(table(leases));
     }
     return ExitStatus.OK;
+  }
+
+  private List<Json> readableLeases() {
+    try {
+      return getAll(this::request, "leases");
+    } catch (LockstepException refused) {
+      if (mine || !refused.code().equals("forbidden")) {
+        throw refused;
+      }
+      output().note("this lists only your own leases, because you lack the permission lease:read");
+      mine = true;
+      return getAll(this::request, "leases");
+    }
   }
 
   private ApiRequest request() {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -257,7 +258,13 @@ class RunCommandsIT {
 
   private String send(String method, String target) {
     Http.Answer response =
-        Http.send(method, URI.create(endpoint + target), "", Duration.ofMinutes(2));
+        Http.send(
+            method,
+            URI.create(endpoint + target),
+            "",
+            Duration.ofMinutes(2),
+            "Idempotency-Key",
+            UUID.randomUUID().toString());
     assertEquals(200, response.status(), response.body());
     return response.body();
   }

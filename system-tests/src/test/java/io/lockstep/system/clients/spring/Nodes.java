@@ -16,6 +16,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 
@@ -77,7 +78,15 @@ final class Nodes {
   private static JsonNode send(LockstepNode node, String method, String target) throws Exception {
     URI uri = URI.create(node.endpoint() + "/v1/locks/" + target);
     Http.Answer response =
-        Http.send(method, uri, "", Duration.ofMinutes(2), "Request-Timeout", "60s");
+        Http.send(
+            method,
+            uri,
+            "",
+            Duration.ofMinutes(2),
+            "Request-Timeout",
+            "60s",
+            "Idempotency-Key",
+            UUID.randomUUID().toString());
     assertEquals(200, response.status(), response.body());
     return new ObjectMapper().readTree(response.body());
   }

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.Tools;
 import java.io.IOException;
@@ -156,6 +158,26 @@ class LoopbackOwnersIT {
       node.kill9();
       node.environment("LOCKSTEP_TRUST_LOCAL_USERS", "1").start().awaitReady(START);
       assertStatus(201, put(NOBODY, node.clientPort));
+    }
+  }
+
+  @Test
+  void upWithoutNetlinkWorksAndSaysWhomItTrusts() throws Exception {
+    Tools.require("python3", "python3");
+    assumeTrue("amd64".equals(System.getProperty("os.arch")), "needs x86_64");
+    int port = Ports.freeWithPeers(3);
+    List<String> arguments =
+        List.of(
+            "-c",
+            WITHOUT_NETLINK,
+            Launcher.PATH.toString(),
+            "up",
+            "--data=up",
+            "--base-port=" + port);
+    try (Program up = new Program(folder, Path.of("/usr/bin/python3"), arguments)) {
+      up.awaitOutput("Each user of this machine is trusted");
+      assertStatus(201, put(ROOT, port));
+      up.stop().awaitStatus();
     }
   }
 

@@ -97,6 +97,53 @@ class NewClusterAccessIT {
   }
 
   @Test
+  void trustedClientTakesTheFirstStepsOfEtcdAndOthersLearnTheirs() throws Exception {
+    cluster.startAll();
+    String root = "{\"name\":\"root\",\"password\":\"secret\"}";
+    String ofProxy = http.post("/v3/auth/user/add", root, "Via: 1.1 proxy").text();
+    assertTrue(ofProxy.contains("lockstep user put NAME --roles root --socket"), ofProxy);
+
+    assertEquals(200, http.post("/v3/auth/user/add", root).status());
+    String grant = "{\"user\":\"root\",\"role\":\"root\"}";
+    assertEquals(200, http.post("/v3/auth/user/grant", grant).status());
+    assertEquals(200, http.get("/v1/users/root").status());
+    assertEquals(200, http.post("/v3/auth/enable", "{}").status());
+
+    assertEquals(401, http.get("/v1/users/root").status());
+    String withoutToken = http.post("/v3/kv/range", "{\"key\":\"YQ==\"}").text();
+    assertTrue(withoutToken.contains("user name is empty"), withoutToken);
+    assertEquals(200, http.post("/v3/auth/authenticate", root).status());
+  }
+
+  @Test
+  void plainListsShowWhatTheUserMayRead() throws Exception {
+    cluster.startAll();
+    for (String name : List.of("a/hidden", "b/1", "b/2", "c/hidden", "d", "e/hidden")) {
+      assertEquals(200, http.post("/v1/locks/" + name + ":acquire", "{\"ttl\":\"1h\"}").status());
+      assertEquals(201, http.put("/v1/kv/" + name, "v").status());
+      assertEquals(200, http.post("/v1/ids/" + name + ":next", "{}").status());
+    }
+    administer("role", "put", "team", "--allow", "app:read,write:b/*", "--allow", "app:read:d");
+    administer("user", "put", "team", "--roles", "team");
+    Path file = folder.resolve("token");
+    administer("token", "create", "team", "--out", file.toString());
+
+    for (String list : List.of("locks", "kv list", "id list", "lease list")) {
+      String options = " --auth-token-file " + file + " --endpoints " + node.uri("");
+      String shown = Launcher.run(0, (list + options).split(" "));
+      assertFalse(shown.contains("hidden"), shown);
+      long rows = shown.lines().filter(line -> line.matches("(b/.|d) .*")).count();
+      assertEquals(list.startsWith("lease") ? 0 : 3, rows, shown);
+    }
+    String token = "Authorization: Bearer " + Files.readString(file).strip();
+    String next = http.get("/v1/locks?limit=2", token).json().path("next").asText();
+    Response rest = http.get("/v1/locks?limit=2&after=" + next, token);
+    assertEquals(List.of("d"), rest.json().path("items").findValuesAsText("name"));
+    assertFalse(rest.json().path("more").asBoolean());
+    assertEquals(403, http.get("/v1/locks?prefix=a/", token).status());
+  }
+
+  @Test
   void addressOfThePortDecidesAtEachStart() throws Exception {
     cluster.startAll();
     assertEquals(201, http.put("/v1/kv/a", "1").status());

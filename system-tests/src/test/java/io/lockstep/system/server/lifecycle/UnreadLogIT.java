@@ -56,7 +56,7 @@ class UnreadLogIT {
 
   /** Writes log lines: each forced release of a lock writes about 400 bytes. */
   private static void writeLines(URI root, int count) {
-    URI force = root.resolve("/v1/locks/none?force=true&reason=" + "x".repeat(256));
+    URI force = root.resolve("/v1/locks/none?force=true&token=1&reason=" + "x".repeat(256));
     AtomicInteger left = new AtomicInteger(count);
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < 8; i++) {

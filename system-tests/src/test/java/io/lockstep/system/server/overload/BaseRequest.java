@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -70,7 +71,15 @@ record BaseRequest(
 
   /** The request without a change. Its variables must have their values. */
   Variant plain() {
-    return Variant.of(method, target, TargetVariants.encodeBase64(body));
+    Variant request = Variant.of(method, target, TargetVariants.encodeBase64(body));
+    return needsIdempotencyKey()
+        ? request.withHeader(Variant.UNCHANGED, false, "Idempotency-Key: " + UUID.randomUUID())
+        : request;
+  }
+
+  /** A forced release of all holders needs one. */
+  boolean needsIdempotencyKey() {
+    return target.contains("?force") && !target.matches(".*&(token|lease)=.*");
   }
 
   ApiSchemas.Operation schema() {

@@ -65,7 +65,7 @@ final class OptionVariants {
 
   private void parameter(JsonNode parameter) {
     String name = parameter.path("name").asText();
-    if (name.equals("Idempotency-Key")) {
+    if (name.equals("Idempotency-Key") && !base.needsIdempotencyKey()) {
       variants.add(base.plain().withHeader(name, false, name + ": " + UUID.randomUUID()));
     } else if (parameter.path("in").asText().equals("query")) {
       boolean isSetFlag = base.target().matches(".*[?&]" + name + "(&.*)?");
