@@ -61,7 +61,8 @@ final class ForceRelease {
       throw Query.bad(
           "force",
           "needs token or lease, or the header Idempotency-Key, because a repeated request would"
-              + " end the grant of the next holder. GET on this path shows the token");
+              + " end the grant of the next holder. GET on this path shows the token. To end a lock"
+              + " delay, or the grants of all holders, send the header");
     }
     exchange
         .access()
