@@ -65,6 +65,12 @@ public final class Main {
       failure = Failures.of(Objects.requireNonNull(e.getCause()));
     } catch (IllegalArgumentException e) { // the client has refused an argument
       failure = CommandException.usage(String.valueOf(e.getMessage()));
+    } catch (OutOfMemoryError e) {
+      failure =
+          CommandException.refused(
+              "Java has run out of memory ("
+                  + e.getMessage()
+                  + "): raise its limit, as with LOCKSTEP_JAVA_OPTS=-Xmx2g");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       failure = CommandException.refused("the command was interrupted");

@@ -6,11 +6,13 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -35,6 +37,11 @@ final class Disk {
       return Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS);
     } catch (NoSuchFileException e) {
       return null;
+    } catch (FileSystemException e) {
+      if (e instanceof AccessDeniedException || Files.isDirectory(path.resolveSibling("."))) {
+        throw e;
+      }
+      return null; // A parent is a file.
     }
   }
 
@@ -60,6 +67,33 @@ final class Disk {
       return true;
     } catch (DirectoryNotEmptyException e) {
       return false;
+    }
+  }
+
+  /** Renames a file in one step. */
+  static void replace(Path next, Path file) throws IOException {
+    try {
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (FileSystemException e) {
+      boolean isBusy = String.valueOf(e.getReason()).contains("busy");
+      if (isBusy || e instanceof AtomicMoveNotSupportedException) {
+        throw new IOException(
+            "it is a mount point, which no rename can replace: mount its parent directory", e);
+      }
+      throw e;
+    }
+  }
+
+  /** With another owner or group, the same mode would admit other readers. */
+  static void copyAttribute(String attribute, Path from, Path to) throws IOException {
+    Object id = Files.getAttribute(from, attribute, NOFOLLOW_LINKS);
+    try {
+      if (!id.equals(Files.getAttribute(to, attribute))) {
+        Files.setAttribute(to, attribute, id);
+      }
+    } catch (FileSystemException e) {
+      throw new IOException(
+          "this user cannot keep its owner and group: run as its owner, or delete it", e);
     }
   }
 

@@ -11,8 +11,8 @@ record FileMode(int bits) {
   static final FileMode PRIVATE = new FileMode(0600);
 
   private static final String ATTRIBUTE = "unix:mode";
-  private static final int SET_GROUP_ID = 02000;
   private static final int OWNER_ALL = 0700;
+  private static final int OTHERS_ALL = 0007;
   private static final int OTHERS_READ = 0044;
 
   static FileMode parse(String text) {
@@ -33,12 +33,15 @@ record FileMode(int bits) {
     }
   }
 
-  /** Only the owner may write. The folder keeps the bit that passes its group on to new files. */
+  boolean favoursGroup() {
+    return ((bits >> 3) & ~bits & OTHERS_ALL) != 0;
+  }
+
+  /** Only the owner may write. */
   void applyToFolder(Path folder) throws IOException {
     int read = bits & OTHERS_READ;
     int enter = read >> 2;
-    Files.setAttribute(
-        folder, ATTRIBUTE, (allBits(folder) & SET_GROUP_ID) | OWNER_ALL | read | enter);
+    new FileMode(OWNER_ALL | read | enter).applyToFile(folder);
   }
 
   private static int allBits(Path path) throws IOException {

@@ -2,13 +2,11 @@ package io.lockstep.cli.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Change;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.WatchEvent;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,46 +25,36 @@ final class FolderContents {
   private static final int NAME_BYTES_MAX = 1024;
 
   private final String base;
-  private final Consumer<Path> onChange;
   private final Consumer<String> warnings;
 
   /** The values by valid name, also of a key such as {@code a} that {@code a/b} hides. */
   private final TreeMap<String, Bytes> values = new TreeMap<>();
 
-  private final Map<Path, Bytes> files = new HashMap<>();
-  private long revision;
+  private final Map<String, Bytes> files = new HashMap<>();
   private int skipped;
   private String firstSkipped = "";
 
   /** The name of a file is the rest of its key after the last slash of the prefix. */
-  FolderContents(String prefix, Consumer<Path> onChange, Consumer<String> warnings) {
+  FolderContents(String prefix, Consumer<String> warnings) {
     this.base = prefix.substring(0, prefix.lastIndexOf('/') + 1);
-    this.onChange = onChange;
     this.warnings = warnings;
   }
 
-  /** The contents by relative path. Callers do not change the map. */
-  Map<Path, Bytes> files() {
+  /** The contents by name. Callers do not change the map. */
+  Map<String, Bytes> files() {
     return files;
-  }
-
-  long revision() {
-    return revision;
   }
 
   void accept(WatchEvent event) {
     skipped = 0;
     if (event instanceof WatchEvent.State state) {
-      files.keySet().forEach(onChange);
       files.clear();
       values.clear();
       state.items().forEach(item -> set(item.key(), item.value()));
-      revision = state.revision();
     } else if (event instanceof WatchEvent.Changes changes) {
       for (Change change : changes.changes()) {
         set(change.key(), change.current().map(KeyValue::value).orElse(null));
       }
-      revision = changes.revision();
     }
     if (skipped > 0) {
       String others = skipped == 1 ? "" : " (and " + Text.count(skipped - 1, "other key") + ")";
@@ -100,17 +88,11 @@ final class FolderContents {
     Bytes value = values.get(name);
     String next = values.ceilingKey(name + "/");
     boolean isFolder = next != null && next.startsWith(name + "/");
-    Path path = CallerBytes.path(name);
     if (value != null && !isFolder) {
-      if (!value.equals(files.put(path, value))) {
-        onChange.accept(path);
-      }
+      files.put(name, value);
       return;
     }
-    boolean hadFile = files.remove(path) != null;
-    if (hadFile) {
-      onChange.accept(path);
-    }
+    boolean hadFile = files.remove(name) != null;
     if (value != null && (hadFile || hasNewValue)) {
       skip(base + name, "'" + base + next + "' needs its name for a folder");
     }

@@ -5,10 +5,15 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Turns SIGTERM, SIGINT and SIGHUP into a request to stop, until it is closed. */
+/** Turns SIGTERM, SIGINT and perhaps SIGHUP into a request to stop, until it is closed. */
 final class Stop implements AutoCloseable {
   private final CountDownLatch requested = new CountDownLatch(1);
-  private final Signals signals = Signals.catching(requested::countDown, "TERM", "INT", "HUP");
+  private final Signals signals = Signals.catching(requested::countDown, "TERM", "INT");
+  private final Signals hangup;
+
+  Stop(boolean endsAtHangup) {
+    hangup = Signals.catching(endsAtHangup ? requested::countDown : () -> {}, "HUP");
+  }
 
   boolean isRequested() {
     return requested.getCount() == 0;
@@ -22,5 +27,6 @@ final class Stop implements AutoCloseable {
   @Override
   public void close() {
     signals.close();
+    hangup.close();
   }
 }

@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Updates a target and runs the user's command. One thread does both, so the command sees one
  * revision.
  *
- * @param absence the warning if no key gives a file; null to delete the files then
+ * @param noKeys the beginning of the warning if no key gives a file, and the files stay
  */
 record Sync(
     WorkFolder work,
     Target target,
     @Nullable ReloadCommand reload,
-    @Nullable String absence,
+    Absence absence,
+    String noKeys,
     Output output) {
   private static final Duration POLL = Duration.ofMillis(100);
 
@@ -33,7 +34,7 @@ record Sync(
       // The target keeps its revision from a reset until the state that follows.
       boolean hasKeys = event != null && !(event instanceof WatchEvent.Reset);
       if (event != null && hasKeys) {
-        target.accept(event);
+        accept(event);
         timer.changed(System.nanoTime());
       }
       if (((isFirst && hasKeys) || timer.isDue(System.nanoTime())) && !stop.isRequested()) {
@@ -50,15 +51,25 @@ record Sync(
     }
   }
 
+  void accept(WatchEvent event) {
+    target.accept(event);
+    if (event instanceof WatchEvent.State) {
+      absence.stateArrived();
+    }
+  }
+
   /** Returns a failure that another attempt can overcome, or null. */
   @Nullable CommandException update() throws InterruptedException {
     work.requirePresent();
     Path path = work.location().target();
     try {
-      if (target.isEmpty() && absence != null) {
-        output.warn(absence + ": " + path + " stays as it is. With --delete it would follow");
-      } else if (target.write(reload == null ? () -> {} : work::setCommandDue)) {
-        output.note("updated " + path);
+      if (target.isEmpty() && !absence.deletesFiles()) {
+        output.warn(noKeys + ": " + path + " stays as it is. With --delete it would follow");
+      } else {
+        if (target.write(reload == null ? () -> {} : work::setCommandDue)) {
+          output.note("updated " + path);
+        }
+        absence.filesUpdated();
       }
     } catch (IOException e) {
       return CommandException.refused("cannot update " + path + ": " + Disk.cause(e));

@@ -20,9 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Keep a file equal to a key, or a folder equal to a prefix.",
-      "An update comes after a second without changes, and at the latest after 5s. It replaces the"
-          + " file, or the link to the folder, in one step. The files stay while the cluster is"
-          + " unreachable, and after the command has ended."
+      "An update comes after a second without changes, and at the latest after 5s. It replaces"
+          + " each changed file in one step. The files stay while the cluster is unreachable, and"
+          + " after the command has ended."
     },
     footer = "Example: lockstep kv sync app/config --to app.conf --exec ./reload")
 public final class SyncCommand extends ClusterCommand {
@@ -59,8 +59,8 @@ public final class SyncCommand extends ClusterCommand {
   @Option(
       names = "--delete",
       description =
-          "Delete the file if the key is missing, and the last files if the prefix is empty."
-              + " By default they stay, with a warning.")
+          "Delete the file if the key is missing, and the last files if the prefix is empty in"
+              + " a restored or recreated cluster. By default they stay, with a warning.")
   boolean delete;
 
   @Option(
@@ -90,14 +90,15 @@ public final class SyncCommand extends ClusterCommand {
     Watch.Builder keys = prefix ? builder.prefix() : builder;
     try (WorkFolder work = WorkFolder.open(location);
         Watch watch = once ? keys.open() : keys.openInBackground();
-        Stop stop = new Stop()) {
+        Stop stop = new Stop(/* endsAtHangup= */ false)) {
       Target target =
           prefix
               ? new SyncedFolder(
                   work, name, Objects.requireNonNullElse(given, FileMode.PRIVATE), output()::warn)
               : new SyncedFile(work, given);
       ReloadCommand reload = command == null ? null : new ReloadCommand(command, stop, output());
-      Sync sync = new Sync(work, target, reload, delete ? null : absence(), output());
+      Absence absence = new Absence(work, api(), prefix, delete);
+      Sync sync = new Sync(work, target, reload, absence, absence(), output());
       if (once) {
         updateOnce(watch, target, sync, location);
       } else {
@@ -115,7 +116,7 @@ public final class SyncCommand extends ClusterCommand {
       throw new CommandException(
           ExitStatus.UNREACHABLE, "no node has sent all keys in time: give a longer --timeout");
     }
-    target.accept(state);
+    sync.accept(state);
     if (target.isEmpty() && !delete && !Files.exists(location.target())) {
       throw CommandException.refused(
           absence() + ", so " + to + " was not created: write the keys first, or give --delete");

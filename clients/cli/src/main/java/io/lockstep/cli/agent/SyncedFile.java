@@ -1,18 +1,16 @@
 package io.lockstep.cli.agent;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.WatchEvent;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -86,33 +84,23 @@ final class SyncedFile implements Target {
     Path next = work.resolve("next");
     Files.deleteIfExists(next);
     try {
-      Files.createFile(next, Disk.PRIVATE_FILE);
-      Files.write(next, contents.toArray());
       if (exists) {
-        copyOwner(next);
+        // The copy has the ACL. Without it, the mode would give the ACL's mask to the whole group.
+        Files.copy(file, next, COPY_ATTRIBUTES, NOFOLLOW_LINKS);
+        FileMode.PRIVATE.applyToFile(next);
+        Disk.copyAttribute("unix:uid", file, next);
+        Disk.copyAttribute("unix:gid", file, next);
+      } else {
+        Files.createFile(next, Disk.PRIVATE_FILE);
       }
+      Files.write(next, contents.toArray());
       Objects.requireNonNullElse(mode, exists ? FileMode.of(file) : FileMode.PRIVATE)
           .applyToFile(next);
       Disk.force(next);
       beforeChange.run();
-      Files.move(next, file, ATOMIC_MOVE);
+      Disk.replace(next, file);
     } finally {
       Files.deleteIfExists(next);
-    }
-  }
-
-  /** With another owner or group, the same mode would admit other readers. */
-  private void copyOwner(Path next) throws IOException {
-    for (String attribute : List.of("unix:uid", "unix:gid")) {
-      Object id = Files.getAttribute(file, attribute, NOFOLLOW_LINKS);
-      try {
-        if (!id.equals(Files.getAttribute(next, attribute))) {
-          Files.setAttribute(next, attribute, id);
-        }
-      } catch (FileSystemException e) {
-        throw new IOException(
-            "this user cannot keep its owner and group: run as its owner, or delete the file", e);
-      }
     }
   }
 }

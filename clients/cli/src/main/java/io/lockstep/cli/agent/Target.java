@@ -17,7 +17,7 @@ interface Target {
   boolean isEmpty();
 
   /**
-   * Shows the last revision to readers, in one step. After a failure it may be called again.
+   * Shows the last revision to readers. After a failure it may be called again.
    *
    * @return false if readers had these contents already
    */

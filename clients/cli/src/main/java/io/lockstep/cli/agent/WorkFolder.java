@@ -115,6 +115,17 @@ final class WorkFolder implements AutoCloseable {
     }
   }
 
+  /** Whether the files are from the cluster with this id. */
+  boolean isFrom(String cluster) throws IOException {
+    return Files.exists(resolve("cluster")) && Files.readString(resolve("cluster")).equals(cluster);
+  }
+
+  void setCluster(String cluster) throws IOException {
+    if (!isFrom(cluster)) {
+      Disk.force(Files.writeString(resolve("cluster"), cluster));
+    }
+  }
+
   /** Whether the user's command has not succeeded since the last change, also before a crash. */
   boolean isCommandDue() {
     return Files.exists(resolve("command-due"));

@@ -1,8 +1,10 @@
 package io.lockstep.cli.agent;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,12 +17,14 @@ import io.lockstep.client.WatchEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,7 +81,7 @@ class SyncedFolderTest {
     write();
 
     assertEquals(Map.of("good", "1"), read(path));
-    assertEquals(2, Disk.list(parent).size(), "the link and the work folder");
+    assertEquals(2, Disk.list(parent).size(), "the directory and the work folder");
     assertEquals(1, warnings.size());
     assertTrue(warnings.getFirst().contains("gets no file"), warnings::toString);
   }
@@ -97,17 +101,76 @@ class SyncedFolderTest {
   }
 
   @Test
-  void resolvedPathKeepsItsRevisionUntilItIsGone() throws IOException {
+  void directoryStaysAndOnlyAChangedFileIsNew() throws IOException {
+    put("a", "1");
+    put("b", "1");
+    write();
+    List<Object> before = inodes(path, path.resolve("b"));
+    FileTime old = FileTime.fromMillis(0);
+    Files.setLastModifiedTime(path.resolve("a"), old);
+
+    for (String value : List.of("2", "1")) {
+      put("a", value);
+      write();
+    }
+
+    assertTrue(Files.isDirectory(path, NOFOLLOW_LINKS));
+    assertEquals(before, inodes(path, path.resolve("b")));
+    assertNotEquals(old, Files.getLastModifiedTime(path.resolve("a")));
+    assertEquals(Set.of("lock", "written"), read(work.location().work()).keySet());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nextUpdateRestoresEditedAndDeletedFilesWithAWarning(boolean restarts) throws IOException {
+    List.of("edited", "sub/deleted", "other").forEach(name -> put(name, "1"));
+    write();
+    Files.writeString(path.resolve("edited"), "mine");
+    Files.delete(path.resolve("sub/deleted"));
+    put("other", "2");
+    if (restarts) {
+      restart(FileMode.PRIVATE);
+    }
+
+    write();
+
+    assertEquals(keys, read(path));
+    assertEquals(1, warnings.size());
+    assertTrue(warnings.getFirst().contains("and 1 other file"), warnings::toString);
+  }
+
+  @Test
+  void nextStartCompletesAnUpdateThatACrashHasEnded() throws IOException {
     put("a", "1");
     write();
-    Path resolved = path.toRealPath();
+    new WrittenFiles(work).record(Map.of("a", 2L, "b", 2L, "gone", 2L));
+    Files.writeString(path.resolve("gone"), "2");
+    Files.writeString(work.resolve("written"), "3 tor", APPEND);
+    Files.writeString(Files.createDirectory(work.resolve("stage")).resolve("file0"), "2");
     put("a", "2");
-    write();
-    assertEquals(Map.of("a", "1"), read(resolved));
+    put("b", "2");
+    restart(FileMode.PRIVATE);
 
-    put("a", "3");
-    write();
-    assertFalse(Files.exists(resolved));
+    assertTrue(write());
+
+    assertEquals(keys, read(path));
+    assertEquals(keys.keySet(), new WrittenFiles(work).names());
+    assertEquals(List.of(), warnings);
+  }
+
+  @Test
+  void linkOfTheLastReleaseIsRefusedWithBothPaths() throws IOException {
+    Files.createSymbolicLink(path, Files.createDirectories(work.resolve("revisions/1")));
+    String message = assertThrows(CommandException.class, this::write).getMessage();
+    assertTrue(message.contains("delete " + path + " and " + work.location().work()), message);
+  }
+
+  private static List<Object> inodes(Path... paths) throws IOException {
+    List<Object> inodes = new ArrayList<>();
+    for (Path each : paths) {
+      inodes.add(Files.getAttribute(each, "unix:ino"));
+    }
+    return inodes;
   }
 
   @Test
@@ -126,15 +189,11 @@ class SyncedFolderTest {
     assertEquals(Map.of("a", "1"), read(path));
   }
 
-  /** The folder with the padding is too large for a scan at each update. */
   @ParameterizedTest
-  @ValueSource(ints = {0, 101})
-  void readersGetWholeRevisionsThroughFailuresAndRestarts(int padding) throws IOException {
+  @ValueSource(ints = {0, 1, 2})
+  void filesFollowRandomChangesThroughFailuresAndRestarts(int seed) throws IOException {
     List<String> names = List.of("a", "a/b", "a/b/c", "a/d", "a.b", "e", "e/f", "g/h");
-    Random random = new Random(padding);
-    for (int i = 0; i < padding; i++) {
-      put("padding/" + i, "");
-    }
+    Random random = new Random(seed);
     write();
     for (int round = 0; round < 60; round++) {
       Map<String, String> before = read(path);
@@ -159,11 +218,8 @@ class SyncedFolderTest {
         restart(FileMode.PRIVATE);
       }
     }
-    for (Path value : Disk.list(work.resolve("values"))) {
-      assertTrue((Integer) Files.getAttribute(value, "unix:nlink") > 1, "no value is left over");
-    }
-    assertEquals(2, Disk.list(work.resolve("revisions")).size());
-    assertFalse(warnings.toString().contains("has not made"), warnings::toString);
+    assertFalse(
+        warnings.toString().matches(".*(has not made|another program).*"), warnings::toString);
   }
 
   @Test
@@ -188,19 +244,18 @@ class SyncedFolderTest {
     write();
     Files.createSymbolicLink(path.resolve("link"), outside);
     Files.writeString(path.resolve("mine"), "m");
-    Files.createSymbolicLink(spare().resolve("link"), outside);
     put("link/file", "2");
     put("mine", "3");
     write();
 
     assertEquals(keys, read(path));
     assertEquals(List.of(), Disk.list(outside));
-    assertEquals(3, warnings.size(), warnings::toString);
+    assertEquals(2, warnings.size(), warnings::toString);
     assertTrue(read(work.location().work()).containsValue("m"));
   }
 
   @Test
-  void onlyAnEmptyDirectoryIsReplaced() throws IOException {
+  void onlyAnEmptyDirectoryIsTakenOver() throws IOException {
     Path mine = Files.writeString(Files.createDirectory(path).resolve("mine"), "m");
     put("a", "1");
     assertThrows(CommandException.class, this::write);
@@ -216,12 +271,12 @@ class SyncedFolderTest {
     put("sub/a", "1");
     write();
     List<Path> paths =
-        List.of(work.location().work(), path.resolve("sub"), path.resolve("sub/a"), spare());
+        List.of(work.location().work(), path.resolve("sub"), path.resolve("sub/a"), path);
     assertEquals(List.of("700", "700", "600", "700"), modes(paths));
 
     restart(FileMode.parse("640"));
     assertFalse(write());
-    assertEquals(List.of("750", "750", "640", "750"), modes(paths));
+    assertEquals(List.of("700", "750", "640", "750"), modes(paths));
   }
 
   private static List<String> modes(List<Path> paths) throws IOException {
@@ -232,17 +287,11 @@ class SyncedFolderTest {
     return modes;
   }
 
-  private Path spare() throws IOException {
-    List<Path> copies = new ArrayList<>(Disk.list(work.resolve("revisions")));
-    copies.remove(path.toRealPath());
-    return copies.getFirst();
-  }
-
   private static void failBeforeChange() throws IOException {
     throw new IOException("No space left on device");
   }
 
-  private void restart(FileMode mode) {
+  private void restart(FileMode mode) throws IOException {
     folder = new SyncedFolder(work, PREFIX, mode, warnings::add);
     folder.accept(new WatchEvent.State(revision, keys.keySet().stream().map(this::item).toList()));
   }

@@ -65,6 +65,12 @@ final class WatchThread {
     } catch (RuntimeException e) {
       String message = "The client cannot read a frame of the watch: " + e.getMessage();
       reason = new LockstepException("bad-response", Outcome.NOT_APPLIED, 0, message, e);
+    } catch (OutOfMemoryError e) {
+      String message = "The watch has run out of memory. Give Java a larger heap with -Xmx.";
+      reason = new LockstepException("no-resources", Outcome.NOT_APPLIED, 0, message, e);
+    } catch (Error e) {
+      reason =
+          new LockstepException("internal", Outcome.NOT_APPLIED, 0, "The watch failed: " + e, e);
     } finally {
       running.remove(this);
       receiver.flush();

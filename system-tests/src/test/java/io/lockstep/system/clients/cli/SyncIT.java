@@ -4,10 +4,12 @@ import static java.nio.file.attribute.PosixFilePermissions.fromString;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.KeyValues;
 import io.lockstep.client.Lockstep;
+import io.lockstep.client.PutOption;
 import io.lockstep.client.Step;
 import io.lockstep.client.Transaction;
 import io.lockstep.junit.LockstepExtension;
@@ -85,14 +87,104 @@ class SyncIT {
   }
 
   @Test
-  void folderOfAnEmptyPrefixStaysUnlessTheUserAsksForDeletes() throws IOException {
+  void fileOfTheLastKeyGoesUnlessItIsFromAnotherCluster() throws IOException {
     kv.put("sync/empty/a", "last");
     once("sync/empty/").ok();
     kv.delete("sync/empty/a");
+    Path cluster = folder.resolve(".conf.lockstep/cluster");
+    String id = Files.readString(cluster);
+    Files.writeString(cluster, "another");
     once("sync/empty/").ok();
     assertEquals("last", read("conf/a"));
-    once("sync/empty/", "--delete").ok();
+
+    Files.writeString(cluster, id);
+    once("sync/empty/").ok();
     assertEquals(0, count(conf()));
+  }
+
+  @Test
+  void fileKeepsItsAcl() throws Exception {
+    Tools.require("setfacl", "acl");
+    kv.put("sync/acl", "secret");
+    String script =
+        """
+        echo old > conf; chmod 600 conf; setfacl -m u:4711:r conf; getfacl conf > before
+        lockstep kv sync sync/acl --to conf --once
+        getfacl conf | cmp - before && cat conf
+        """;
+    try (Job job = Job.shell(folder, endpoint, script)) {
+      assertTrue(job.ok().endsWith("secret"), job.output());
+    }
+  }
+
+  /** Root without its capabilities is a user outside the group. */
+  @Test
+  void filesGetTheGroupOfASetgidDirectoryFromAUserOutsideIt() throws Exception {
+    Tools.requireRoot();
+    Tools.require("setpriv", "util-linux");
+    kv.put("sync/group/sub/deep/a", "1");
+    String script =
+        """
+        mkdir top; chgrp 4712 top; chmod 2750 top
+        setpriv --bounding-set=-fsetid,-chown \\
+          lockstep kv sync sync/group/ --to top/conf --once --mode 640
+        find top/conf -printf '%G %m,'
+        """;
+    try (Job job = Job.shell(folder, endpoint, script)) {
+      assertTrue(job.ok().endsWith("4712 750,4712 750,4712 750,4712 640,"), job.output());
+    }
+  }
+
+  @Test
+  void mountOfTheFolderGetsEachUpdateAndAMountedFileIsRefused() throws Exception {
+    Tools.requireRoot();
+    String script =
+        """
+        exec unshare --mount bash -ec '
+        sync() {
+          lockstep kv put sync/mount/a "$1"; lockstep kv sync sync/mount/ --to conf --once
+        }
+        sync 0; mkdir seen; mount --bind conf seen
+        for value in 1 2 3; do sync $value; cat seen/a >> values; done
+        touch file; mount --bind conf/a file
+        lockstep kv put sync/mount/a 4
+        lockstep kv sync sync/mount/a --to file --once || cat values'
+        """;
+    try (Job job = Job.shell(folder, endpoint, script)) {
+      assertTrue(job.ok().endsWith("mount its parent directory\n123"), job.output());
+    }
+  }
+
+  @Test
+  void syncGoesOnAfterSighup() throws Exception {
+    kv.put("sync/hup", "1");
+    try (Job sync = follow("sync/hup", "cat conf >> log")) {
+      awaitLog("1");
+      sync.signal("HUP");
+      kv.put("sync/hup", "2");
+      awaitLog("12");
+    }
+  }
+
+  @Test
+  void smallHeapIsNamedAsTheCause() throws Exception {
+    for (int i = 0; i < 60; i++) {
+      kv.put("sync/heap/" + i, "x".repeat(500_000));
+    }
+    String script = "LOCKSTEP_JAVA_OPTS=-Xmx20m lockstep kv sync sync/heap/ --to conf --once";
+    try (Job job = Job.shell(folder, endpoint, script)) {
+      assertNotEquals(0, job.awaitStatus());
+      assertTrue(job.output().contains("out of memory"), job.output());
+    } finally {
+      kv.deletePrefix("sync/heap/");
+    }
+  }
+
+  @Test
+  void putWarnsIfItTakesAKeyOffItsLease() {
+    kv.put("sync/leased", "1", PutOption.ttl(Duration.ofHours(1)));
+    assertTrue(CliRun.of(endpoint, "kv", "put", "sync/leased", "2").err().contains("--keep-lease"));
+    assertEquals("", CliRun.of(endpoint, "kv", "put", "sync/leased", "3").err());
   }
 
   @Test
@@ -164,8 +256,8 @@ class SyncIT {
 
   @Test
   @InGroup(Group.LIMITS)
-  void changeAmongAHundredThousandKeysCostsWorkForOneFile(
-      @TempDir(factory = InMemory.class) Path memory) throws Exception {
+  void changeAmongAHundredThousandKeysWritesOneFile(@TempDir(factory = InMemory.class) Path memory)
+      throws Exception {
     folder = memory;
     Tools.require("strace", "strace");
     for (int first = 0; first < 100_000; first += 100) {
@@ -192,7 +284,8 @@ class SyncIT {
         List<String> calls = Files.readAllLines(strace.file("calls"));
         calls.removeIf(call -> !call.contains(".conf.lockstep"));
         System.out.println(calls.size() / changes + " system calls for each change");
-        assertEquals(changes, calls.stream().filter(call -> call.contains(" write(")).count());
+        // Each change writes its file, and a line of the journal.
+        assertEquals(2 * changes, calls.stream().filter(call -> call.contains(" write(")).count());
         assertTrue(calls.size() < 100 * changes, () -> calls.size() + " system calls");
       }
     } finally {
