@@ -71,7 +71,21 @@ func TestRegisteredKeyIsRepairedIfItIsOlderOrHasChangedOnItsLease(t *testing.T) 
 		c := onMock(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, `{"key":"k",%s}`, found) })
 		r := &Registration{client: c, key: "k", lease: "own", revision: 7}
 		wantEqual(t, r.needsRepair(t.Context()), want)
+		wantEqual(t, r.isTaken, found == `"mod_revision":9,"lease":"other"`)
 	}
+}
+
+func TestRegistrationWithoutThePermissionToReadWritesNothing(t *testing.T) {
+	c := onMock(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodGet {
+			t.Error("the client has sent", r.Method)
+		}
+		w.Header().Set("Content-Type", "application/problem+json")
+		w.WriteHeader(http.StatusForbidden)
+		fmt.Fprint(w, `{"code":"forbidden","outcome":"not_applied"}`)
+	})
+	_, err := c.Register(t.Context(), "k", nil, time.Minute)
+	wantEqual(t, err != nil, true)
 }
 
 func TestRegisteredKeyReturnsAfterADeletionOrAChangeAndEndsWithTheClient(t *testing.T) {

@@ -19,6 +19,7 @@ type Registration struct {
 	lease    string
 	keeper   *keeper // is nil without a lease
 	revision int64   // that of the last successful write
+	isTaken  bool    // Another client has taken the key off the lease.
 }
 
 // Register writes a key that ends with Close, or ttl after the death of the
@@ -29,6 +30,10 @@ func (c *Client) Register(ctx context.Context, key string, value []byte, ttl tim
 	ctx, cancel := c.whileOpen(ctx)
 	defer cancel()
 	r := &Registration{client: c, key: key, value: slices.Clone(value), ttl: ttl, done: make(chan struct{})}
+	// Without the permission to read, the client would never notice a deletion.
+	if _, err := c.Get(ctx, key); err != nil && !errors.Is(err, ErrNotFound) {
+		return nil, err
+	}
 	if err := r.write(ctx); err != nil {
 		return nil, err
 	}
@@ -91,5 +96,10 @@ func (r *Registration) needsRepair(ctx context.Context) bool {
 	if err != nil {
 		return errors.Is(err, ErrNotFound)
 	}
+	isTaken := found.ModRevision > r.revision && found.Lease != r.lease
+	if isTaken && !r.isTaken {
+		r.client.warn("another client has written the key: give each instance its own key", "key", r.key)
+	}
+	r.isTaken = isTaken
 	return found.ModRevision < r.revision || found.ModRevision > r.revision && found.Lease == r.lease
 }

@@ -41,7 +41,7 @@ export class Credentials {
   }
 
   #readFolder(folder: string): void {
-    const read = (name: string) => readFileSync(resolve(folder, name), "utf8").trimStart();
+    const read = (name: string) => readPem(resolve(folder, name));
     // While a renewal replaces the files, both can be missing for a moment.
     const hasPair =
       this.tls.cert ?? ["tls.crt", "tls.key"].some((name) => existsSync(resolve(folder, name)));
@@ -62,6 +62,12 @@ export class Credentials {
       });
     }
   }
+}
+
+function readPem(file: string): string {
+  const text = readFileSync(file, "utf8").trimStart();
+  if (text !== "" && !text.includes("-----BEGIN ")) throw new Error(`${file} must be PEM in UTF-8`);
+  return text;
 }
 
 /** The file has the token, or the response of the API that created it. */

@@ -17,6 +17,7 @@ export class KeptKey {
   #keeper: Keeper | undefined;
   /** The revision of the last successful write. */
   #revision = 0n;
+  #isTaken = false;
   #closing: Promise<void> | undefined;
 
   constructor(
@@ -27,6 +28,12 @@ export class KeptKey {
   ) {}
 
   async start(signal: AbortSignal | undefined): Promise<void> {
+    // Without the permission to read, the client would never notice a deletion.
+    await send(this.transport, { signal, method: "GET", path: this.path }).catch(
+      (error: unknown) => {
+        if (!hasCode(error, "key-not-found")) throw error;
+      },
+    );
     await this.#write({ signal });
     void this.#maintain({ signal: this.#open.signal, background: true });
   }
@@ -77,6 +84,12 @@ export class KeptKey {
       (answer) => {
         const { modRevision, lease } = readKeyValue(answer.json() as Item);
         const isOnLease = lease === this.#keeper?.lease.id;
+        const isTaken = modRevision > this.#revision && !isOnLease;
+        if (isTaken && !this.#isTaken) {
+          const advice = "Give each instance its own key.";
+          this.transport.settings.warn(`Another client has written ${this.path}. ${advice}`);
+        }
+        this.#isTaken = isTaken;
         return modRevision < this.#revision || (modRevision > this.#revision && isOnLease);
       },
       (error: unknown) => hasCode(error, "key-not-found"),

@@ -87,7 +87,10 @@ class SettingsTest(unittest.TestCase):
 
     def test_damaged_certificate_is_named(self):
         with tempfile.TemporaryDirectory() as folder:
-            Path(folder, "ca.crt").write_text("no certificate")
+            Path(folder, "ca.crt").write_text("-----BEGIN CERTIFICATE-----", encoding="utf-16")
+            with self.assertRaisesRegex(ValueError, r"ca\.crt, which must be PEM in UTF-8"):
+                read_settings({}, certificates=folder)
+            Path(folder, "ca.crt").write_text("-----BEGIN CERTIFICATE-----")
             with self.assertRaisesRegex(ValueError, r"certificates: cannot use .*ca\.crt"):
                 read_settings({}, certificates=folder)
 

@@ -203,6 +203,12 @@ class RegistrationTest(LeasesTestCase):
             self.assertRaises(lockstep.LockstepError, direct.update, bytes(2 << 20))
             wait_until(lambda: direct.is_registered)
 
+    def test_registration_fails_without_the_permission_to_read(self):
+        self.registration.close()
+        self.proxy.forbid = "^GET /v1/kv"
+        with self.assert_code("forbidden"):
+            self.client.register(self.name, "a", ttl=TTL)
+
     def test_refused_registration_leaves_no_lease(self):
         self.registration.close()
         self.proxy.forbid = "^PUT"

@@ -74,6 +74,11 @@ class CertificateFolder:
     def _load(self, needs_certificate: bool) -> ssl.SSLContext:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         authority, certificate, key = self._files
+        for file in self._files:
+            content = _content(file)
+            if content and b"-----BEGIN " not in content:
+                message = f"{self._setting}: cannot use {file}, which must be PEM in UTF-8."
+                raise ValueError(f"{message} {_FOLDER_ADVICE}")
         files = str(authority)
         try:
             context.load_verify_locations(authority)

@@ -36,7 +36,7 @@ class Registration:
         self._writing, self._repairing = threading.RLock(), threading.Lock()
         self._lease: Lease | None = None
         self._revision = 0  # That of the last successful write.
-        self._is_written = self._closed = False
+        self._is_written = self._is_taken = self._closed = False
 
     @property
     def is_registered(self) -> bool:
@@ -99,6 +99,9 @@ class Registration:
 
     def _write_on_new_lease(self, cleanups: list[Cleanup]) -> "Registration":
         old, self._is_written = self._lease, False
+        if old is None:
+            # Without the permission to read, the client would never notice a deletion.
+            self._kv.get(self.key)
         lease = take_lease(self._leases, Lease, self._creation, cleanups)
         self._revision = self._kv.put(self.key, self._value, lease=lease)
         self._lease = lease
@@ -135,6 +138,10 @@ class Registration:
         if found is None or self._lease is None:
             return False
         is_taken = found.mod_revision > expected and found.lease_id != self._lease.id
+        if is_taken and not self._is_taken:
+            message = "Another client has written the key %r. Give each instance its own key."
+            self._leases.api.log.warning(message, self.key)
+        self._is_taken = is_taken
         return found.mod_revision == expected or is_taken
 
     def _needs_repair(self) -> bool:

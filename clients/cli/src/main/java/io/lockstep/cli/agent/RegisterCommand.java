@@ -50,6 +50,7 @@ public final class RegisterCommand extends ClusterCommand {
 
   private @Nullable Registration registration;
   private boolean wasRegistered;
+  private boolean wasTaken;
   private boolean hasWarned;
 
   @Override
@@ -62,7 +63,7 @@ public final class RegisterCommand extends ClusterCommand {
       throw CommandException.usage("--ttl is " + Durations.format(ttl) + ": give 1s to 24h");
     }
     lockstep(); // Wrong settings show now, not after the first check that passes.
-    try (Stop stop = new Stop();
+    try (Stop stop = new Stop(/* endsAtHangup= */ true);
         HealthCheck health = check.create(Map.of(), output())) {
       if (health != null) {
         health.start();
@@ -74,6 +75,7 @@ public final class RegisterCommand extends ClusterCommand {
           withdraw();
         } else if (registration != null) {
           report(registration.isRegistered());
+          reportTaken(registration.isTaken());
         } else if (!tryRegister()) {
           pause = RETRY_PAUSE;
         }
@@ -118,10 +120,20 @@ public final class RegisterCommand extends ClusterCommand {
     wasRegistered = isRegistered;
   }
 
+  private void reportTaken(boolean isTaken) {
+    if (isTaken && !wasTaken) {
+      output().warn("another client has written '" + key + "': give each instance its own key");
+    } else if (!isTaken && wasTaken) {
+      output().note("registered '" + key + "'");
+    }
+    wasTaken = isTaken;
+  }
+
   private void withdraw() {
     Registration present = registration;
     registration = null;
     wasRegistered = false;
+    wasTaken = false;
     try {
       if (present != null) {
         present.close();

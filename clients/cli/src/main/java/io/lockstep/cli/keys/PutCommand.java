@@ -8,6 +8,10 @@ import io.lockstep.cli.common.Input;
 import io.lockstep.cli.common.PlainArguments;
 import io.lockstep.cli.leases.LeaseArgument;
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.KeyValue;
+import io.lockstep.client.KeyValues;
+import io.lockstep.client.LockstepException;
 import io.lockstep.client.PutOption;
 import java.io.IOException;
 import java.time.Duration;
@@ -88,7 +92,21 @@ public final class PutCommand extends ClusterCommand implements PlainArguments.R
         .result(
             KeyOutput.json(name).put("revision", revision),
             "Wrote '" + name + "' at revision " + revision + ".");
+    if (ttl == null && lease == null && !keepLease && hadLease(name, revision)) {
+      output()
+          .warn("the key had a lease, and is permanent now. To keep a lease, give --keep-lease");
+    }
     return ExitStatus.OK;
+  }
+
+  /** False also if the user may not read the key. */
+  private boolean hadLease(Bytes name, long revision) {
+    try {
+      KeyValues before = lockstep().kv().withConsistency(Consistency.atRevision(revision - 1));
+      return before.get(name).flatMap(KeyValue::lease).isPresent();
+    } catch (LockstepException unreadable) {
+      return false;
+    }
   }
 
   private PutOption[] options() {

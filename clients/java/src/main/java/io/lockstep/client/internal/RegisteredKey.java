@@ -38,6 +38,7 @@ final class RegisteredKey implements Registration {
   private volatile long revision;
 
   private volatile boolean written;
+  private volatile boolean taken;
   private volatile boolean closed;
 
   private RegisteredKey(LeaseClient leases, KeyValues kv, String key, String value, Duration ttl) {
@@ -52,6 +53,8 @@ final class RegisteredKey implements Registration {
   static Registration create(
       LeaseClient leases, KeyValues kv, String key, String value, Duration ttl) {
     RegisteredKey registration = new RegisteredKey(leases, kv, key, value, ttl);
+    // Without the permission to read, the client would never notice a deletion.
+    Optional<KeyValue> unused = kv.get(key);
     leases.registrations.add(registration);
     try {
       registration.write();
@@ -72,6 +75,11 @@ final class RegisteredKey implements Registration {
   public boolean isRegistered() {
     Lease present = lease;
     return !closed && written && present != null && present.isHeld();
+  }
+
+  @Override
+  public boolean isTaken() {
+    return taken;
   }
 
   @Override
@@ -141,6 +149,7 @@ final class RegisteredKey implements Registration {
 
   private void put(Lease on) {
     revision = kv.put(Bytes.of(key), value, PutOption.lease(on.id()));
+    taken = false;
   }
 
   private Lease newLease() {
@@ -182,7 +191,15 @@ final class RegisteredKey implements Registration {
     }
     long actual = found.get().modRevision();
     boolean isOnLease = found.get().lease().equals(Optional.of(present.id()));
-    return actual == expected || (actual > expected && !isOnLease);
+    boolean isTaken = actual > expected && !isOnLease;
+    if (isTaken && !taken) {
+      api.log.warn(
+          "Another client has written the key '"
+              + key
+              + "', so it no longer shows this registration. Give each instance its own key.");
+    }
+    taken = isTaken;
+    return actual == expected || isTaken;
   }
 
   /** Does nothing if an update has written the key since that revision. */

@@ -57,6 +57,20 @@ class RegisteredKeyTest {
 
       assertEquals(puts, node.lines().stream().filter(line -> line.startsWith("PUT")).count());
       assertTrue(registration.isRegistered());
+      assertEquals(lease.equals("other"), registration.isTaken());
+    }
+  }
+
+  @Test
+  void userWhoMayNotReadTheKeyFailsBeforeAnyWrite() {
+    try (ScriptedNode node = new ScriptedNode();
+        Client client = new Client(node.settings().build(Map.of()))) {
+      node.script = request -> Reply.problem(403, "forbidden", "not_applied");
+
+      assertThrows(LockstepException.class, () -> client.register("k", "v", TIMEOUT));
+
+      assertEquals(
+          List.of("GET"), node.lines().stream().map(line -> line.split(" ", 2)[0]).toList());
     }
   }
 
@@ -65,7 +79,9 @@ class RegisteredKeyTest {
     try (ScriptedNode node = new ScriptedNode()) {
       node.script =
           request ->
-              request.line().startsWith("PUT") ? Reply.ok("{'revision':7}") : Reply.granted("l");
+              request.line().startsWith("PUT")
+                  ? Reply.ok("{'revision':7}")
+                  : withoutKey(request.line());
       try (Client client = new Client(node.settings().build(Map.of()))) {
         assertTrue(client.register("k", "v", Duration.ofMinutes(2)).isRegistered());
       }
@@ -84,7 +100,7 @@ class RegisteredKeyTest {
       node.script =
           request -> {
             if (!request.line().startsWith("PUT")) {
-              return Reply.granted("l");
+              return withoutKey(request.line());
             }
             values.add(request.body());
             if (values.size() != 2) {
@@ -100,5 +116,11 @@ class RegisteredKeyTest {
       }
     }
     return values;
+  }
+
+  private static Reply withoutKey(String line) {
+    return line.startsWith("GET")
+        ? Reply.problem(404, "key-not-found", "not_applied")
+        : Reply.granted("l");
   }
 }
