@@ -47,6 +47,12 @@ class CancelledError(LockstepError):
 class ConditionError(LockstepError):
     """The key does not have the demanded revision, or a counter would leave its bounds."""
 
+    @property
+    def expires_in(self) -> float | None:
+        """The seconds until the window of a rate limit ends; None for other refusals."""
+        millis = self.problem.get("expires_in_ms")
+        return None if millis is None else float(millis) / 1000
+
 
 class GrantLostError(LockstepError):
     """A grant or lease is in doubt or has ended, or the cluster has refused its token."""

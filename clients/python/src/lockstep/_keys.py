@@ -154,7 +154,7 @@ class Keys:
         """Adds to a counter, which starts at 0, and returns its new value.
 
         A sum outside the bounds raises ConditionError, and leaves the counter unchanged.
-        If the addition creates the key, the key is deleted after `ttl`.
+        If the key is new or has no lease, it is deleted after `ttl`.
         """
         body = addition_fields(delta, minimum, maximum, ttl)
         request = Request("POST", f"/v1/counters/{escape(key)}:add", body=body)

@@ -101,7 +101,7 @@ class Step:
     ) -> "Step":
         """A sum outside the bounds makes the whole transaction raise ConditionError.
 
-        If the step creates the key, the key is deleted after `ttl`.
+        If the key is new or has no lease, it is deleted after `ttl`.
         """
         return Step({**key_field("add", key), **addition_fields(delta, minimum, maximum, ttl)})
 

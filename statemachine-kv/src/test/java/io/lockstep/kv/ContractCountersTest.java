@@ -4,7 +4,7 @@ import static io.lockstep.kv.TestMachine.b;
 import static io.lockstep.kv.TestMachine.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;
@@ -101,7 +101,7 @@ class ContractCountersTest {
   }
 
   @Test
-  void ttlAppliesOnlyToACounterThatTheAdditionCreates() {
+  void ttlAppliesToEachCounterWithoutALease() {
     TestMachine newest = TestMachine.newest();
     Add limited =
         new Add(b("k"), 1, new Always(), List.of(), false, new Bounds(0, 2), new OwnTtl(5_000, 1));
@@ -109,12 +109,17 @@ class ContractCountersTest {
     LeaseId lease = newest.apply(Added.class, limited).meta().lease();
     newest.after(4_000);
     assertEquals(lease, newest.apply(Added.class, limited).meta().lease());
-    assertEquals(new Failure.OutOfBounds(2, 3, 2), newest.apply(limited));
+    assertEquals(new Failure.OutOfBounds(2, 3, 2, 1_000), newest.apply(limited));
     newest.after(1_001);
     assertEquals(1, newest.apply(Added.class, limited).value(), "a new window has begun");
 
     newest.apply(put("k", "0"));
-    assertNull(newest.apply(Added.class, limited).meta().lease());
+    assertNotNull(newest.apply(Added.class, limited).meta().lease());
+
+    newest.apply(put("k", "2"));
+    assertEquals(new Failure.OutOfBounds(2, 3, 2, 5_000), newest.apply(limited));
+    newest.after(5_001);
+    assertEquals(1, newest.apply(Added.class, limited).value(), "a refusal has begun the window");
   }
 
   @Test

@@ -186,16 +186,23 @@ public interface KeyValues {
   OptionalLong addWithin(String key, long delta, long min, long max, Condition... conditions);
 
   /**
-   * Adds to a counter, and returns the sum. If the addition creates the key, the key is deleted
-   * after {@code ttl}. Later additions do not restart that time.
+   * Adds to a counter, and returns the sum. If the key is new or has no lease, it is deleted after
+   * {@code ttl}. Later additions do not restart that time.
    */
   long add(String key, long delta, Duration ttl, Condition... conditions);
 
   /**
-   * Adds to a counter within bounds, and gives a key that it creates a time to live. That is a rate
+   * Adds to a counter within bounds, and gives a key without a lease a time to live. That is a rate
    * limit: it returns nothing from the moment at which the window is full until the key expires.
    */
   OptionalLong addWithin(
+      String key, long delta, long min, long max, Duration ttl, Condition... conditions);
+
+  /**
+   * As {@link #addWithin(String, long, long, long, Duration, Condition...)}, but a refusal also
+   * says when the window ends.
+   */
+  Addition tryAdd(
       String key, long delta, long min, long max, Duration ttl, Condition... conditions);
 
   /** Starts {@link #add(String, long, Condition...)}. */

@@ -35,7 +35,7 @@ public interface Step {
     return TransactionPart.addWithin(Bytes.of(key), delta, min, max);
   }
 
-  /** Adds to a counter within bounds. If the step creates the key, it expires after {@code ttl}. */
+  /** Adds to a counter within bounds. A key without a lease expires after {@code ttl}. */
   static Step addWithin(String key, long delta, long min, long max, Duration ttl) {
     return TransactionPart.addWithin(Bytes.of(key), delta, min, max, ttl);
   }

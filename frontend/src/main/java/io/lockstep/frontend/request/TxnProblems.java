@@ -18,16 +18,7 @@ final class TxnProblems {
                   ProblemCode.COUNTER_OVERFLOW,
                   "the sum does not fit into 64 bits; the counter is unchanged")
               .with("value", Long.toString(over.value()));
-      case Failure.OutOfBounds(long value, long sum, long bound) ->
-          Problem.of(
-                  ProblemCode.OUT_OF_BOUNDS,
-                  "the sum "
-                      + sum
-                      + (sum < bound ? " is below the minimum " : " is above the maximum ")
-                      + bound
-                      + "; the counter stays at "
-                      + value)
-              .with("value", Long.toString(value));
+      case Failure.OutOfBounds refused -> ofBounds(refused);
       case Failure.DuplicateKey twice -> ofDuplicate(twice.key());
       case Failure.ConditionsFalse not ->
           Problem.of(
@@ -60,5 +51,16 @@ final class TxnProblems {
             ProblemCode.DUPLICATE_KEY,
             "one branch writes the same key twice: keep only the last write");
     return Utf8.valid(key) ? problem.with("key", key.utf8()) : problem;
+  }
+
+  private static Problem ofBounds(Failure.OutOfBounds refused) {
+    String side = refused.sum() < refused.bound() ? "below the minimum" : "above the maximum";
+    String detail =
+        "the sum %s is %s %s; the counter stays at %s"
+            .formatted(refused.sum(), side, refused.bound(), refused.value());
+    Problem problem =
+        Problem.of(ProblemCode.OUT_OF_BOUNDS, detail).with("value", Long.toString(refused.value()));
+    long millis = refused.expiresInMillis();
+    return millis == 0 ? problem : problem.with("expires_in_ms", millis);
   }
 }

@@ -151,7 +151,34 @@ final class KeyCommands {
       refusal = conditionRefusal(add.condition(), previous, add.returnCurrent());
     }
     Operation.Add addition = new Operation.Add(add.key(), add.delta(), add.bounds(), add.ttl());
-    return refusal == null ? add(draft, addition, previous) : refusal;
+    if (refusal != null) {
+      return refusal;
+    }
+    Result result = add(draft, addition, previous);
+    OwnTtl ttl = add.ttl();
+    if (result instanceof OutOfBounds(long value, long sum, long bound, _)
+        && previous != null
+        && lacksTtl(draft, previous, ttl)
+        && ttl != null
+        && put(draft, plainPut(add.key(), previous.value(), previous.contentType(), ttl))
+            instanceof TtlKeyPut) {
+      // Without a time to live, this counter would refuse its caller for ever.
+      return new OutOfBounds(value, sum, bound, ttl.ttlMillis());
+    }
+    return result;
+  }
+
+  /** Whether an addition gives an existing counter its {@code ttl}. */
+  private static boolean lacksTtl(Draft draft, KeyRecord counter, @Nullable OwnTtl ttl) {
+    return ttl != null && draft.level >= Level.ELEVENTH && counter.meta().lease() == null;
+  }
+
+  /** The time until a rate limit's counter expires; 0 for another counter. */
+  private static long windowMillis(Draft draft, @Nullable KeyRecord counter, @Nullable OwnTtl ttl) {
+    LeaseId lease = counter == null ? null : counter.meta().lease();
+    return lease == null || ttl == null || draft.level < Level.ELEVENTH
+        ? 0
+        : Math.max(1, draft.leases.require(lease).expiresInMillis(draft.now));
   }
 
   /**
@@ -161,7 +188,8 @@ final class KeyCommands {
    */
   static Result add(Draft draft, Operation.Add add, @Nullable KeyRecord previous) {
     OwnTtl ttl = add.ttl();
-    // An existing counter does not use the ttl, but a wrong one must not fail only in a new window.
+    // A counter on a lease does not use the ttl, but a wrong one must not fail only in a new
+    // window.
     Failure refusal = ttl == null ? null : LeaseCommands.ttlRefusal(draft, ttl.ttlMillis());
     if (refusal != null) {
       return refusal;
@@ -178,10 +206,12 @@ final class KeyCommands {
       return new CounterOverflow(before);
     }
     if (sum < bounds.min() || sum > bounds.max()) {
-      return new OutOfBounds(before, sum, sum < bounds.min() ? bounds.min() : bounds.max());
+      long bound = sum < bounds.min() ? bounds.min() : bounds.max();
+      return new OutOfBounds(before, sum, bound, windowMillis(draft, previous, ttl));
     }
     String contentType = previous == null ? CounterValue.CONTENT_TYPE : previous.contentType();
-    LeaseBinding lease = previous != null ? new KeepLease() : ttl != null ? ttl : new Detach();
+    boolean keepsLease = previous != null && !lacksTtl(draft, previous, ttl);
+    LeaseBinding lease = keepsLease ? new KeepLease() : ttl != null ? ttl : new Detach();
     Result put = put(draft, plainPut(add.key(), CounterValue.print(sum), contentType, lease));
     if (put instanceof TtlKeyPut done) {
       return new Added(done.meta(), sum, done.created());

@@ -204,11 +204,17 @@ public sealed interface Failure extends Result {
   record CounterOverflow(long value) implements OfTransaction {}
 
   /**
-   * The sum is outside the bounds of the addition. The counter stays at {@code value}.
+   * The sum is outside the bounds of the addition. The counter stays at {@code value}. @param bound
+   * the bound that the sum would cross
    *
-   * @param bound the bound that the sum would cross
+   * @param expiresInMillis the time until the counter of a rate limit expires; 0 for no such time
    */
-  record OutOfBounds(long value, long sum, long bound) implements OfTransaction {}
+  record OutOfBounds(long value, long sum, long bound, long expiresInMillis)
+      implements OfTransaction {
+    public OutOfBounds(long value, long sum, long bound) {
+      this(value, sum, bound, 0);
+    }
+  }
 
   /** A branch of the transaction writes this key more than once. */
   record DuplicateKey(Bytes key) implements OfTransaction {}

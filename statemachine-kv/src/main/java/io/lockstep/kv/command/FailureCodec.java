@@ -97,7 +97,9 @@ final class FailureCodec {
       case LimitsContradict(Limit lower) -> out.u8(59).u8(lower.code());
       case NotANumber() -> out.u8(52);
       case CounterOverflow(long value) -> out.u8(53).i64(value);
-      case OutOfBounds(long value, long sum, long bound) ->
+      case OutOfBounds(long value, long sum, long bound, long expiresIn) when expiresIn > 0 ->
+          out.u8(202).i64(value).i64(sum).i64(bound).varint(expiresIn);
+      case OutOfBounds(long value, long sum, long bound, _) ->
           out.u8(101).i64(value).i64(sum).i64(bound);
       case DuplicateKey(Bytes key) -> out.u8(54).bytes(key);
       case ConditionsFalse(int condition) -> out.u8(55).varint(condition);
@@ -202,6 +204,7 @@ final class FailureCodec {
       case 52 -> new NotANumber();
       case 53 -> new CounterOverflow(in.i64());
       case 101 -> new OutOfBounds(in.i64(), in.i64(), in.i64());
+      case 202 -> new OutOfBounds(in.i64(), in.i64(), in.i64(), Fields.number(in));
       case 54 -> new DuplicateKey(in.bytes());
       case 55 -> new ConditionsFalse(readPosition(in));
       case 56 -> new OperationRefused(in.bool(), readPosition(in), read(in.u8(), in, depth + 1));

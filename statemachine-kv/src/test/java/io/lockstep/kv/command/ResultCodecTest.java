@@ -237,6 +237,7 @@ class ResultCodecTest {
           new NotANumber(),
           new CounterOverflow(Long.MIN_VALUE),
           new Failure.OutOfBounds(0, -1, 0),
+          new Failure.OutOfBounds(2, 3, 2, 1_000),
           new DuplicateKey(NAME),
           new ConditionsFalse(255),
           new OperationRefused(true, 3, new OperationRefused(false, 0, new NotANumber())),

@@ -161,7 +161,7 @@ public final class KvModel {
       case Put put -> keys.put(put);
       case Delete delete -> keys.delete(delete);
       case DeletePrefix delete -> keys.deletePrefix(delete);
-      case Add add -> keys.add(add);
+      case Add add -> keys.addAlone(add);
       case Txn txn -> txns.run(txn);
       case Command.Revert revert -> new ModelReverts(this).revert(revert);
       case Command.Undo undo -> new ModelReverts(this).undo(undo);

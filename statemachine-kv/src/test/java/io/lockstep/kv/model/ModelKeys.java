@@ -119,6 +119,41 @@ public final class ModelKeys {
         : new KeyPut(meta, before == null);
   }
 
+  /** An addition outside a transaction gives a counter its ttl even if it is refused. */
+  Result addAlone(Add add) {
+    KeyRecord before = records.get(add.key());
+    Result result = add(add);
+    if (result instanceof Failure.OutOfBounds refused && getsTtl(add, before)) {
+      Put put =
+          new Put(
+              add.key(),
+              before.value(),
+              before.contentType(),
+              add.ttl(),
+              new Always(),
+              List.of(),
+              false);
+      if (!(put(put) instanceof Failure)) {
+        return new Failure.OutOfBounds(
+            refused.value(), refused.sum(), refused.bound(), add.ttl().ttlMillis());
+      }
+    }
+    return result;
+  }
+
+  private boolean getsTtl(Add add, KeyRecord before) {
+    return model.level >= 11
+        && add.ttl() != null
+        && before != null
+        && before.meta().lease() == null;
+  }
+
+  private long window(Add add, KeyRecord before) {
+    return model.level < 11 || add.ttl() == null || before == null || before.meta().lease() == null
+        ? 0
+        : Math.max(1, model.leases.get(before.meta().lease()).deadline - model.now);
+  }
+
   /** A counter is a key whose value is a decimal number. */
   Result add(Add add) {
     KeyRecord before = records.get(add.key());
@@ -141,10 +176,12 @@ public final class ModelKeys {
       return new CounterOverflow(Long.parseLong(text));
     }
     if (sum.longValue() < add.bounds().min()) {
-      return new Failure.OutOfBounds(Long.parseLong(text), sum.longValue(), add.bounds().min());
+      return new Failure.OutOfBounds(
+          Long.parseLong(text), sum.longValue(), add.bounds().min(), window(add, before));
     }
     if (sum.longValue() > add.bounds().max()) {
-      return new Failure.OutOfBounds(Long.parseLong(text), sum.longValue(), add.bounds().max());
+      return new Failure.OutOfBounds(
+          Long.parseLong(text), sum.longValue(), add.bounds().max(), window(add, before));
     }
     String type = before == null ? "text/plain; charset=utf-8" : before.contentType();
     Bytes value = Bytes.utf8(sum.toString());
@@ -154,7 +191,9 @@ public final class ModelKeys {
                 add.key(),
                 value,
                 type,
-                before != null ? new KeepLease() : add.ttl() != null ? add.ttl() : new Detach(),
+                before != null && !getsTtl(add, before)
+                    ? new KeepLease()
+                    : add.ttl() != null ? add.ttl() : new Detach(),
                 new Always(),
                 List.of(),
                 false));

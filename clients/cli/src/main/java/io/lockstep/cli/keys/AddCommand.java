@@ -41,7 +41,7 @@ public final class AddCommand extends ClusterCommand {
   @Option(
       names = "--ttl",
       paramLabel = "DURATION",
-      description = "If the addition creates the key, delete the key after this time.")
+      description = "If the key is new or has no lease, delete it after this time.")
   @Nullable Duration ttl;
 
   @Mixin final GuardOptions guards = new GuardOptions();

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Addition;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Condition;
@@ -159,6 +160,21 @@ final class KeyClient implements KeyValues {
       String key, long delta, long min, long max, Duration ttl, Condition... conditions) {
     Json body = KeyJson.withBounds(Json.object(), delta, min, max);
     return addWithin(key, body.put("ttl", Objects.requireNonNull(ttl)), conditions);
+  }
+
+  @Override
+  public Addition tryAdd(
+      String key, long delta, long min, long max, Duration ttl, Condition... conditions) {
+    Json body = KeyJson.withBounds(Json.object(), delta, min, max);
+    Request request = addition(key, body.put("ttl", Objects.requireNonNull(ttl)), conditions);
+    return new Operation<>(request, "out-of-bounds", KeyClient::additionOf).call(api);
+  }
+
+  private static Addition additionOf(Response response) {
+    long millis = isSuccess(response) ? 0 : response.json().number("expires_in_ms", 0);
+    Optional<Duration> rest =
+        millis == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+    return new Addition(isSuccess(response), sum(response), rest);
   }
 
   private OptionalLong addWithin(String key, Json body, Condition[] conditions) {
