@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import type { Lockstep, WatchEvent } from "../src/index.js";
 import { connect, GRANTED, mock, onNode } from "./support.js";
@@ -143,6 +146,33 @@ test("a registered key is written again if a restore has undone the write", asyn
   const registration = await client.register("k", "address", { ttlMs: 1000 });
   await once(puts, "put");
   await registration.close();
+});
+
+test("a registration without the permission to read writes nothing", async (t) => {
+  const methods: (string | undefined)[] = [];
+  const client = await mock(t, ({ method }, response) => {
+    methods.push(method);
+    response.writeHead(403, { "content-type": "application/problem+json" });
+    response.end('{"code":"forbidden","outcome":"not_applied"}');
+  });
+  await assert.rejects(client.register("k", "address"), { code: "forbidden" });
+  assert.deepEqual(methods, ["GET"]);
+});
+
+test("a registration warns if another client has taken its key", onNode, async (t) => {
+  const warnings = new EventEmitter();
+  const [client, name] = connect(t, { onWarning: (text) => warnings.emit("warning", text) });
+  await client.register(name, "first", { ttlMs: 3000 });
+  const warned = once(warnings, "warning");
+  await client.kv.put(name, "second");
+  assert.match(String(await warned), /Another client has written/);
+});
+
+test("a certificate in UTF-16 is named", async (t) => {
+  const certificates = await mkdtemp(join(tmpdir(), "lockstep"));
+  t.after(() => rm(certificates, { recursive: true }));
+  await writeFile(join(certificates, "ca.crt"), "-----BEGIN CERTIFICATE-----", "utf16le");
+  assert.throws(() => connect(t, { certificates }), /ca\.crt must be PEM in UTF-8/);
 });
 
 test("a registered key returns after a change, and ends with the client", onNode, async (t) => {

@@ -93,7 +93,7 @@ public final class ListPage {
     for (MapCursor.Entry<K, V> entry = cursor.next(); entry != null; entry = cursor.next()) {
       Bytes name = nameOf.apply(entry.key());
       Bytes readable = name == null ? null : firstReadable.apply(name);
-      if (readable == null || !readable.startsWith(range.prefix())) {
+      if (name == null || readable == null || !readable.startsWith(range.prefix())) {
         break;
       }
       if (!readable.equals(name)) {
@@ -108,12 +108,12 @@ public final class ListPage {
         return;
       }
       if (filter.test(entry.value())) {
-        json.begin().key("name", readable);
+        json.begin().key("name", name);
         fields.accept(entry.value());
         json.end();
         items++;
       }
-      last = readable;
+      last = name;
       scanned++;
     }
     json.endArray().field("more", false);

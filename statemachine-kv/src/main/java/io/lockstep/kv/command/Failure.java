@@ -204,9 +204,9 @@ public sealed interface Failure extends Result {
   record CounterOverflow(long value) implements OfTransaction {}
 
   /**
-   * The sum is outside the bounds of the addition. The counter stays at {@code value}. @param bound
-   * the bound that the sum would cross
+   * The sum is outside the bounds of the addition. The counter stays at {@code value}.
    *
+   * @param bound the bound that the sum would cross
    * @param expiresInMillis the time until the counter of a rate limit expires; 0 for no such time
    */
   record OutOfBounds(long value, long sum, long bound, long expiresInMillis)

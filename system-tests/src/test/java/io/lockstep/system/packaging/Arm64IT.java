@@ -34,6 +34,7 @@ class Arm64IT {
       printf '#!/bin/sh\\n[ "$1" = -m ] && echo aarch64 || /bin/uname "$@"' > java/bin/uname
       chmod +x java/bin/*
       export JAVA_HOME=$PWD/java PATH=$PWD/java/bin:$PATH LOCKSTEP_CACHE=/dev/null/none
+      export LOCKSTEP_TRUST_LOCAL_USERS=1 # qemu-user cannot name the owner of a socket.
       bin/lockstep node --id n1 --data data --client "$CLIENT" --peer "$PEER" \\
         --cluster "n1=$PEER" --stall-threshold 1h >&2 &
       trap "kill -KILL $!" EXIT

@@ -79,7 +79,8 @@ class HelmDependencyIT extends KubernetesFixture {
     run(Chart.parent("lockstep-chart-*.tgz") + apply.formatted("shop", after));
 
     assertFalse(hasItsSecrets(newName), "the renamed member waits for the job");
-    run("kubectl wait job --all --for=jsonpath={.status.failed} --timeout=2m");
+    String job = "job -l app=" + newName + ".certificates";
+    run("kubectl wait " + job + " --for=jsonpath={.status.failed} --timeout=2m");
     assertFalse(hasItsSecrets(newName), "the job withholds a secret");
     assertTrue(jobs.logs().contains("set fullnameOverride=" + name + "."), jobs.logs());
 

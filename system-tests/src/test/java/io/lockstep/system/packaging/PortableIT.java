@@ -185,7 +185,7 @@ class PortableIT {
         ProcessHandle.of(program.pid())
             .orElseThrow()
             .descendants()
-            .filter(process -> !process.info().commandLine().orElse("").contains("trap '' HUP"))
+            .filter(process -> !process.info().commandLine().orElse("").contains("kill -s STOP"))
             .toList();
     assertEquals(2, found.size(), found::toString);
     return found;

@@ -54,7 +54,7 @@ final class RegisteredKey implements Registration {
       LeaseClient leases, KeyValues kv, String key, String value, Duration ttl) {
     RegisteredKey registration = new RegisteredKey(leases, kv, key, value, ttl);
     // Without the permission to read, the client would never notice a deletion.
-    Optional<KeyValue> unused = kv.get(key);
+    kv.get(key);
     leases.registrations.add(registration);
     try {
       registration.write();

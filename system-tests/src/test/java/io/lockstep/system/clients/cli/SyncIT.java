@@ -285,7 +285,7 @@ class SyncIT {
         calls.removeIf(call -> !call.contains(".conf.lockstep"));
         System.out.println(calls.size() / changes + " system calls for each change");
         // Each change writes its file, and a line of the journal.
-        assertEquals(2 * changes, calls.stream().filter(call -> call.contains(" write(")).count());
+        assertEquals(2L * changes, calls.stream().filter(call -> call.contains(" write(")).count());
         assertTrue(calls.size() < 100 * changes, () -> calls.size() + " system calls");
       }
     } finally {

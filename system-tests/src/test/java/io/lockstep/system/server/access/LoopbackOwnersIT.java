@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.Tools;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** At loopback, a node trusts only the programs of root and of its own user. */
 class LoopbackOwnersIT {
   private static final Duration START = Duration.ofSeconds(60);
+  private static final int CONNECTIONS = 30_000;
   private static final List<String> ROOT = List.of();
   private static final List<String> NOBODY = user(65_534);
   private static final List<String> NODE_USER = user(54_321);
@@ -178,6 +182,20 @@ class LoopbackOwnersIT {
       up.awaitOutput("Each user of this machine is trusted");
       assertStatus(201, put(ROOT, port));
       up.stop().awaitStatus();
+    }
+  }
+
+  @Test
+  @InGroup(Group.LIMITS)
+  void eachOfThirtyThousandConnectionsIsTrusted() throws Exception {
+    try (LocalCluster cluster = LocalCluster.started(1, folder)) {
+      RawHttpClient http = new RawHttpClient(cluster.nodes.getFirst().clientPort);
+      assertEquals(201, http.put("/v1/kv/a", "1").status());
+      long trusted = 0;
+      for (int i = 0; i < CONNECTIONS; i++) {
+        trusted += http.get("/v1/kv/a?consistency=stale").status() == 200 ? 1 : 0;
+      }
+      assertEquals(CONNECTIONS, trusted);
     }
   }
 

@@ -1,17 +1,24 @@
 package io.lockstep.system.server.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.conformance.Certificates;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.ProcessCertificates;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.zookeeper.wire.OpCode;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.SocketFactory;
+import org.apache.zookeeper.proto.GetDataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +36,7 @@ class RemovedMemberIT {
 
   @BeforeEach
   void layOut() throws Exception {
-    cluster = LocalCluster.of(1, folder);
+    cluster = LocalCluster.of(1, folder).withZooKeeper();
     founder = cluster.nodes.getFirst();
     ProcessCertificates.issue(folder.resolve("tls-n1"), "n1", "127.0.0.1");
     ProcessCertificates.issue(folder.resolve("tls-n2"), "n2", "127.0.0.1");
@@ -74,6 +81,7 @@ class RemovedMemberIT {
     TestNodeProcess second = secondMember().start();
     second.awaitReady(Program.BOUND);
     asSecondMember(0, "kv", "put", "a", "1");
+    assertFalse(isRefusedAtZooKeeperPort());
     List<String> watch = wordsOfSecondMember("watch", "a", "--initial");
     try (Program watching = new Program(folder, Launcher.PATH, watch)) {
       watching.awaitOutput("a");
@@ -87,6 +95,17 @@ class RemovedMemberIT {
     String refusal = asSecondMember(DENIED, "user", "put", "eve", "--roles", "root");
     assertTrue(refusal.contains("the member n2 was removed"), refusal);
     asSecondMember(DENIED, "kv", "get", "a");
+    assertTrue(isRefusedAtZooKeeperPort());
+  }
+
+  private boolean isRefusedAtZooKeeperPort() throws Exception {
+    SocketFactory sockets = Certificates.presenting(folder.resolve("tls-n2")).getSocketFactory();
+    try (Socket socket = sockets.createSocket("127.0.0.1", founder.zookeeperPort());
+        ZooKeeperProbe probe = new ZooKeeperProbe(socket)) {
+      return probe.isRefused(OpCode.EXISTS, new GetDataRequest("/", false));
+    } catch (IOException closed) {
+      return true;
+    }
   }
 
   private TestNodeProcess secondMember() throws Exception {
