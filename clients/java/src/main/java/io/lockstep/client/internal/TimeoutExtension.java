@@ -25,10 +25,13 @@ final class TimeoutExtension {
     }
   }
 
-  /** Adds the allowance for a node that has not responded in time, but only once. */
+  /**
+   * Adds the allowance for a node that has not responded in time. The greatest estimate counts,
+   * because the first one can come before most jobs of a crowd have started their JVMs.
+   */
   void allowForSlowNode() {
-    if (allowance == 0 && nanosMax > 0) {
-      allowance = resources.slowNodeAllowance();
+    if (nanosMax > 0) {
+      allowance = Math.max(allowance, resources.slowNodeAllowance());
     }
   }
 

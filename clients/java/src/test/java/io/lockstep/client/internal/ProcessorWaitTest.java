@@ -13,6 +13,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -159,6 +161,25 @@ class ProcessorWaitTest {
 
     assertThrows(LockstepException.class, () -> api.call(write()));
     assertEquals(TIMEOUT.toNanos(), now.get());
+  }
+
+  @Test
+  void greatestEstimateOfTheCrowdCounts() {
+    Iterator<Long> estimates = List.of(2L, 20L, 5L).iterator();
+    Resources growingCrowd =
+        new Resources() {
+          @Override
+          public long slowNodeAllowance() {
+            return estimates.next();
+          }
+        };
+    TimeoutExtension extension = new TimeoutExtension(growingCrowd, TIMEOUT.toNanos());
+
+    while (estimates.hasNext()) {
+      extension.allowForSlowNode();
+    }
+
+    assertEquals(20, extension.nanos());
   }
 
   @Test
