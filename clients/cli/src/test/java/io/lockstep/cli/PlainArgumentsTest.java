@@ -67,7 +67,7 @@ class PlainArgumentsTest {
   @Test
   void plainCallLoadsNoClassOfPicocli() throws Exception {
     try (CannedNode node = new CannedNode()) {
-      node.replies.add("{'revision':9}");
+      node.replies.addAll(List.of("{'revision':9}", "{'lease':'l'}"));
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
       List<String> command = new ArrayList<>(List.of(java, "-verbose:class"));
       command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
@@ -77,7 +77,8 @@ class PlainArgumentsTest {
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);
 
       assertEquals(0, process.waitFor());
-      assertEquals(List.of("b"), node.bodies);
+      assertEquals(List.of("b", ""), node.bodies);
+      assertTrue(output.contains("--keep-lease"));
       assertTrue(output.contains(" " + PlainArguments.class.getName() + " "));
       assertFalse(output.contains(" picocli."));
     }

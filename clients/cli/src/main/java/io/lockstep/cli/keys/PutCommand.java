@@ -5,12 +5,11 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Input;
+import io.lockstep.cli.common.KeyRequests;
 import io.lockstep.cli.common.PlainArguments;
 import io.lockstep.cli.leases.LeaseArgument;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.Consistency;
-import io.lockstep.client.KeyValue;
-import io.lockstep.client.KeyValues;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.PutOption;
 import java.io.IOException;
@@ -99,11 +98,12 @@ public final class PutCommand extends ClusterCommand implements PlainArguments.R
     return ExitStatus.OK;
   }
 
-  /** False also if the user may not read the key. */
+  /** False also if the user may not read the key. The write is done, so one attempt suffices. */
   private boolean hadLease(Bytes name, long revision) {
+    ApiRequest before =
+        KeyRequests.of(ApiRequest::get, "/v1/kv/", name).query("at_revision", revision - 1);
     try {
-      KeyValues before = lockstep().kv().withConsistency(Consistency.atRevision(revision - 1));
-      return before.get(name).flatMap(KeyValue::lease).isPresent();
+      return api().call(before.retry(ApiRequest.Retry.NEVER)).json().has("lease");
     } catch (LockstepException unreadable) {
       return false;
     }

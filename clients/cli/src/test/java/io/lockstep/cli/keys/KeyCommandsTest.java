@@ -34,7 +34,7 @@ class KeyCommandsTest {
     node.input = "two\nlines\n".getBytes(UTF_8);
 
     node.run(0, "kv put a -", "{'revision':9}");
-    assertEquals("two\nlines\n", node.bodies.getLast());
+    assertEquals("two\nlines\n", node.bodies.getFirst());
 
     node.run(0, "tree set /a -", "{'revision':9}");
     assertEquals("dHdvCmxpbmVzCg==", Json.parse(node.bodies.getLast()).text("data_base64"));
