@@ -70,7 +70,7 @@ public final class Main {
           CommandException.refused(
               "Java has run out of memory ("
                   + e.getMessage()
-                  + "): raise its limit, as with LOCKSTEP_JAVA_OPTS=-Xmx2g");
+                  + "): raise its limit, as with LOCKSTEP_CLI_JAVA_OPTS=-Xmx2g");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       failure = CommandException.refused("the command was interrupted");

@@ -223,8 +223,7 @@ class AdministrationIT {
 
   @Test
   void firstAdministratorSetsUpAccessAndRevokesIt() throws Exception {
-    assertHas(run("user", "put", "alice", "--roles=root").failed(77), "--socket");
-    atSocket("user", "put", "alice", "--roles=root").ok();
+    run("user", "put", "alice", "--roles=root").ok(); // The node trusts its own user.
     String alice = tokenOption("alice");
     assertEquals("rw-------", mode(folder.resolve("alice.token")));
     assertHas(

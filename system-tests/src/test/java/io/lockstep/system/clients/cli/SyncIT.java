@@ -12,9 +12,11 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.client.PutOption;
 import io.lockstep.client.Step;
 import io.lockstep.client.Transaction;
+import io.lockstep.conformance.Cluster;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.raft.peer.Ports;
+import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.DiskImage;
 import io.lockstep.system.harness.Tools;
 import io.lockstep.testing.Group;
@@ -166,17 +168,19 @@ class SyncIT {
     }
   }
 
+  /** The values would fill the history of the shared node. */
   @Test
   void smallHeapIsNamedAsTheCause() throws Exception {
-    for (int i = 0; i < 60; i++) {
-      kv.put("sync/heap/" + i, "x".repeat(500_000));
-    }
-    String script = "LOCKSTEP_JAVA_OPTS=-Xmx20m lockstep kv sync sync/heap/ --to conf --once";
-    try (Job job = Job.shell(folder, endpoint, script)) {
-      assertNotEquals(0, job.awaitStatus());
-      assertTrue(job.output().contains("out of memory"), job.output());
-    } finally {
-      kv.deletePrefix("sync/heap/");
+    String script = "LOCKSTEP_CLI_JAVA_OPTS=-Xmx20m lockstep kv sync heap/ --to conf --once";
+    try (Cluster cluster = ClientCluster.start(folder, 1)) {
+      String own = cluster.endpoints().getFirst().toString();
+      for (int i = 0; i < 60; i++) {
+        CliRun.of(own, "kv", "put", "heap/" + i, "x".repeat(500_000)).ok();
+      }
+      try (Job job = Job.shell(folder, own, script)) {
+        assertNotEquals(0, job.awaitStatus());
+        assertTrue(job.output().contains("out of memory"), job.output());
+      }
     }
   }
 
