@@ -12,12 +12,11 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.client.PutOption;
 import io.lockstep.client.Step;
 import io.lockstep.client.Transaction;
-import io.lockstep.conformance.Cluster;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.raft.peer.Ports;
-import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.DiskImage;
+import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Tools;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
@@ -172,8 +171,8 @@ class SyncIT {
   @Test
   void smallHeapIsNamedAsTheCause() throws Exception {
     String script = "LOCKSTEP_CLI_JAVA_OPTS=-Xmx20m lockstep kv sync heap/ --to conf --once";
-    try (Cluster cluster = ClientCluster.start(folder, 1)) {
-      String own = cluster.endpoints().getFirst().toString();
+    try (LocalCluster cluster = LocalCluster.started(1, folder)) {
+      String own = cluster.nodes.getFirst().uri("").toString();
       for (int i = 0; i < 60; i++) {
         CliRun.of(own, "kv", "put", "heap/" + i, "x".repeat(500_000)).ok();
       }

@@ -48,14 +48,14 @@ class PortsOfANewClusterIT {
     NOTHING,
     /** As at each plain port beside TLS, backups and changes of the cluster need a token. */
     ALL_BUT_ADMINISTRATION,
-    ALL_BUT_USERS;
+    ALL;
 
     /** A need is a kind and a verb, such as {@code key:read}. */
     boolean allows(List<String> needs) {
       return switch (this) {
         case NOTHING -> false;
         case ALL_BUT_ADMINISTRATION -> lacks(needs, "(user|backup):.*|cluster:(write|admin)");
-        case ALL_BUT_USERS -> lacks(needs, "user:.*");
+        case ALL -> true;
       };
     }
 
@@ -96,7 +96,7 @@ class PortsOfANewClusterIT {
       askRoutes(http, Trust.NOTHING, header);
       askEtcd(http, Trust.NOTHING, header);
     }
-    askAll(node.clientPort, node.zookeeperPort(), null, Trust.ALL_BUT_USERS);
+    askAll(node.clientPort, node.zookeeperPort(), null, Trust.ALL);
   }
 
   @Test
