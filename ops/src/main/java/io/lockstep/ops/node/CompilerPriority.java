@@ -21,7 +21,7 @@ final class CompilerPriority {
    * Added to the nice value of JIT compiler threads. A node that has just started then serves
    * requests first. With a much higher value, a steady load leaves the compiler too little time.
    */
-  private static final int NICENESS = 5;
+  private static final int NICENESS = 9;
 
   /** The thread name of the optimizing compiler, truncated to Linux's limit of 15 characters. */
   private static final String COMPILER = "C2 CompilerThre";

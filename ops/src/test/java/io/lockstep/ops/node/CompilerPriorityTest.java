@@ -28,7 +28,7 @@ class CompilerPriorityTest {
     List<String> living =
         compilers.stream().map(thread -> read(thread, "stat")).filter(s -> !s.isEmpty()).toList();
     assertFalse(living.isEmpty());
-    living.forEach(stat -> assertEquals(Math.min(19, before + 5), nice(stat)));
+    living.forEach(stat -> assertEquals(Math.min(19, before + 9), nice(stat)));
   }
 
   private static int niceOfThisThread() {
