@@ -15,12 +15,10 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Asks Linux which user owns a TCP socket, as sock_diag(7) describes. The kernel answers within the
- * call that sends the request, so no method waits. Thread-safe.
+ * call that sends the request, so a method takes only microseconds. Thread-safe.
  */
 final class SocketOwners {
   private static final int AF_NETLINK = 16;
@@ -44,24 +42,33 @@ final class SocketOwners {
   private static final int USER_AT = 80;
   private static final int INODE_AT = 84;
 
-  private final MethodHandle socket;
   private final MethodHandle write;
   private final MethodHandle read;
 
-  /** Netlink sockets that no thread uses now. They stay open until the process ends. */
-  private final Queue<Integer> idle = new ConcurrentLinkedQueue<>();
+  /** The netlink socket stays open, so that a lack of file descriptors cannot fail a request. */
+  private final int descriptor;
 
-  private SocketOwners(MethodHandle socket) {
+  private SocketOwners(int descriptor) {
     FunctionDescriptor transfer = FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
-    this.socket = socket;
+    this.descriptor = descriptor;
     this.write = CLibrary.find("write", transfer).orElseThrow();
     this.read = CLibrary.find("read", transfer).orElseThrow();
   }
 
-  /** Empty if this is not Linux. */
+  /** Empty if this is not Linux, or if it refuses a netlink socket. */
   static Optional<SocketOwners> ofSystem() {
     return CLibrary.find("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT))
+        .map(SocketOwners::open)
+        .filter(descriptor -> descriptor >= 0)
         .map(SocketOwners::new);
+  }
+
+  private static int open(MethodHandle socket) {
+    try {
+      return (int) socket.invokeExact(AF_NETLINK, DGRAM_NONBLOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+    } catch (Throwable unexpected) {
+      throw new IllegalStateException("cannot call the C library", unexpected);
+    }
   }
 
   /** The user id of the socket that listens at {@code address}; empty if the kernel names none. */
@@ -107,21 +114,10 @@ final class SocketOwners {
   }
 
   /** Sends the request in {@code message}, and replaces it by the start of the response. */
-  private boolean ask(MemorySegment message) {
+  private synchronized boolean ask(MemorySegment message) {
     try {
-      Integer unused = idle.poll();
-      int descriptor =
-          unused != null
-              ? unused
-              : (int) socket.invokeExact(AF_NETLINK, DGRAM_NONBLOCK_CLOEXEC, NETLINK_SOCK_DIAG);
-      if (descriptor < 0) {
-        return false;
-      }
-      boolean isAnswered =
-          (long) write.invokeExact(descriptor, message, (long) REQUEST_BYTES) == REQUEST_BYTES
-              && (long) read.invokeExact(descriptor, message, message.byteSize()) == RESPONSE_BYTES;
-      idle.add(descriptor);
-      return isAnswered;
+      return (long) write.invokeExact(descriptor, message, (long) REQUEST_BYTES) == REQUEST_BYTES
+          && (long) read.invokeExact(descriptor, message, message.byteSize()) == RESPONSE_BYTES;
     } catch (Throwable unexpected) {
       throw new IllegalStateException("cannot call the C library", unexpected);
     }

@@ -17,6 +17,8 @@ import io.lockstep.system.harness.Tools;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -182,6 +184,20 @@ class LoopbackOwnersIT {
       up.awaitOutput("Each user of this machine is trusted");
       assertStatus(201, put(ROOT, port));
       up.stop().awaitStatus();
+    }
+  }
+
+  @Test
+  void nodeOfATestKitWorksWithoutNetlink() throws Exception {
+    Tools.require("python3", "python3");
+    assumeTrue("amd64".equals(System.getProperty("os.arch")), "needs x86_64");
+    try (LocalCluster cluster = LocalCluster.of(1, folder);
+        ServerSocket kit = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      List<String> sandbox = List.of("/usr/bin/python3", "-c", WITHOUT_NETLINK);
+      TestNodeProcess node = under(sandbox, cluster.nodes.getFirst());
+      node.environment("LOCKSTEP_TEST_CONTROL", Integer.toString(kit.getLocalPort()));
+      node.start().awaitReady(START);
+      assertStatus(201, put(ROOT, node.clientPort));
     }
   }
 
