@@ -30,6 +30,12 @@ class KeysTest(NodeTestCase):
         self.assertEqual(lease, kv.get(self.name).lease_id)
         self.assertNotIn(None, (lease, kv.get(other).lease_id))
 
+    def test_refused_addition_says_when_the_window_ends(self):
+        self.ls.kv.add(self.name, maximum=1, ttl=600)
+        with self.assertRaises(lockstep.ConditionError) as refusal:
+            self.ls.kv.add(self.name, maximum=1, ttl=600)
+        self.assertTrue(0 < refusal.exception.expires_in <= 600)
+
     def test_int_compares_as_a_number_and_text_as_bytes(self):
         self.ls.kv.add(self.name, 10)
         when = [Compare.value(self.name, ">", 9), Compare.value(self.name, "<", "9")]

@@ -183,7 +183,11 @@ class RegistrationTest(LeasesTestCase):
         self.registration._check_key()
         self.assertEqual(1, self.reader.kv.get(self.name).version)
         self.reader.kv.put(self.name, "other")
-        self.registration._check_key()
+        with self.assertLogs("lockstep", "WARNING") as logs:
+            self.registration._check_key()
+            self.registration._check_key()
+        (warning,) = logs.output
+        self.assertIn("Another client has written the key", warning)
         self.client.close()
         self.assertEqual("other", self.value())
 

@@ -154,6 +154,29 @@ class NginxIT {
     assertFalse(nginx.output().contains("[emerg]"), nginx.output());
   }
 
+  @Test
+  void scriptWarnsOfBadAddressesAndKeepsTheListThatNginxAccepts() throws Exception {
+    Tools.require("nginx", "nginx-light");
+    writeFiles();
+    Files.createFile(folder.resolve("site.conf"));
+    Path values = directory("api");
+    Files.writeString(values.resolve("four"), "10.0.0.7:80");
+    Files.writeString(values.resolve("six"), "[fd00::7]:80\n");
+    Files.writeString(values.resolve("port"), "10.0.0.8:80800");
+    Files.writeString(values.resolve("text"), "10.0.0.9:80; return 200");
+    String servers = "server 10.0.0.7:80;\nserver [fd00::7]:80;\n";
+
+    Job update = start("LC_ALL=C ./update-api");
+    update.awaitStatus(); // No nginx runs, so the reload fails.
+    assertEquals(servers, Files.readString(folder.resolve("api.servers")));
+    assertTrue(update.output().contains("api/port has no address"), update.output());
+    assertTrue(update.output().contains("api/text has no address"), update.output());
+
+    Files.writeString(values.resolve("refused"), "[:::]:80");
+    assertEquals(1, start("./update-api").awaitStatus());
+    assertEquals(servers, Files.readString(folder.resolve("api.servers")));
+  }
+
   /** A machine that needs more than three seconds for the changes may reload once in each. */
   private void assertFewReloadsForAThousandChanges(Lockstep client) throws IOException {
     long before = Files.size(folder.resolve("reloads"));
@@ -194,10 +217,14 @@ class NginxIT {
         .formatted(block("up"), port);
   }
 
-  private List<Job> startSyncs() throws Exception {
+  private void writeFiles() throws Exception {
     Files.writeString(folder.resolve("nginx.conf"), configuration());
     writeScript(directory("bin").resolve("nginx"), NGINX);
     writeScript(folder.resolve("update-api"), block("#!"));
+  }
+
+  private List<Job> startSyncs() throws Exception {
+    writeFiles();
     // Until nginx runs, the reloads fail.
     Job api = start("exec lockstep kv sync services/api/ --to api --exec ./update-api");
     Job site = start("exec lockstep kv sync site/ --to site --exec '" + UPDATE_SITE + "'");

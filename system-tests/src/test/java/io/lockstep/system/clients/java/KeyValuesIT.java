@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.client.Addition;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Comparison;
 import io.lockstep.client.Condition;
@@ -198,6 +199,16 @@ class KeyValuesIT {
     assertEquals(OptionalLong.empty(), kv.addWithin("kv/rate/bounded", 1, 0, 1, LONG));
     kv.txn(Transaction.of(Step.addWithin("kv/rate/step", 1, 0, 1, LONG)));
     assertEquals(3, kv.list("kv/rate/").stream().filter(key -> key.lease().isPresent()).count());
+  }
+
+  @Test
+  void refusedAdditionSaysWhenTheWindowEnds() {
+    assertEquals(new Addition(true, 1, Optional.empty()), kv.tryAdd("kv/window", 1, 0, 1, LONG));
+    Addition refused = kv.tryAdd("kv/window", 1, 0, 1, LONG);
+    assertFalse(refused.isAdded());
+    assertEquals(1, refused.value());
+    Duration rest = refused.expiresIn().orElseThrow();
+    assertTrue(rest.isPositive() && rest.compareTo(LONG) <= 0, rest::toString);
   }
 
   @Test
