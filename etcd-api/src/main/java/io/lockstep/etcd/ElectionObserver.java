@@ -9,6 +9,7 @@ import io.lockstep.frontend.watch.CallbackWatch;
 import io.lockstep.frontend.watch.WatchCallback;
 import io.lockstep.frontend.watch.WatchQueue;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Selection;
@@ -118,7 +119,7 @@ final class ElectionObserver implements WatchCallback {
    * follows the current leader.
    */
   private void followAt(long revision) {
-    KvView view = call.coordinator().view();
+    KvView view = call.coordinator().view().withHistoryOf(KeyRange.prefix(candidates.prefix()));
     long readable = view.readable(revision) ? revision : view.revision();
     cancel();
     candidates.first(

@@ -9,6 +9,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Needs;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Operation;
@@ -29,16 +30,16 @@ final class KvCalls {
 
   /**
    * Returns the keys as of {@code revision}, or the current keys if it is 0. Refuses future and
-   * compacted revisions.
+   * compacted revisions. Only the keys in {@code range} may be read.
    */
-  static KeySpace keysAt(KvView view, long revision) {
+  static KeySpace keysAt(KvView view, KeyRange range, long revision) {
     if (revision > view.revision()) {
       throw new EtcdException(EtcdError.FUTURE);
     }
     if (revision <= 0) {
       return view.events().keys();
     }
-    if (revision < view.events().oldestForEtcd()) {
+    if (revision < view.events().ofKeys(range).oldestForEtcd()) {
       throw new EtcdException(EtcdError.COMPACTED);
     }
     return view.events().keysAt(revision);

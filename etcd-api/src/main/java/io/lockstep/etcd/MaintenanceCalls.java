@@ -12,9 +12,11 @@ import io.lockstep.etcd.proto.HashResponse;
 import io.lockstep.etcd.proto.MoveLeaderRequest;
 import io.lockstep.etcd.proto.StatusResponse;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.RequestRefusal;
 import java.util.ArrayList;
@@ -119,14 +121,15 @@ final class MaintenanceCalls {
 
   /** Responds with the hash of all keys at the requested revision. */
   static void hashKv(EtcdCall call, HashKVRequest request) {
-    KvView view = call.coordinator().view();
+    KeyRange all = KeyRange.prefix(Bytes.EMPTY);
+    KvView view = call.coordinator().view().withHistoryOf(all);
     long revision = request.getRevision();
     boolean compacted = view.compactedRevision() > 0 || view.events().etcdCompaction() > 0;
     HashKVResponse.Builder response =
         HashKVResponse.newBuilder()
             .setCompactRevision(compacted ? view.events().oldestForEtcd() : -1)
             .setHashRevision(revision > 0 ? revision : view.revision());
-    hash(call, view, KvCalls.keysAt(view, revision), response::setHash);
+    hash(call, view, KvCalls.keysAt(view, all, revision), response::setHash);
   }
 
   /**

@@ -54,7 +54,7 @@ final class RangeCall {
     this.call = call;
     this.query = query;
     this.revision = view.revision();
-    this.keys = KvCalls.keysAt(view, query.revision());
+    this.keys = KvCalls.keysAt(view, query.range(), query.revision());
   }
 
   static void serve(EtcdCall call, RangeRequest request) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
 import io.lockstep.http.fixture.RawHttpClient.Response;
@@ -85,6 +86,24 @@ class EtcdLimitsTest {
     assertEquals(
         1, afterCreated("{" + key + ",'start_revision':" + second + "}").get("events").size());
     assertEquals("1", http.get("/v1/kv/old?raw&at_revision=" + first).text());
+  }
+
+  @Test
+  void compactedCountersAreRefusedAndOtherKeysKeepTheirPast() throws IOException {
+    long first = put("price", "1");
+    assertEquals(200, http.post("/v1/counters/calls:add", "{\"delta\":1,\"ttl\":\"1h\"}").status());
+    long oldest = put("price", "2");
+    Compaction.compactCountersTo(trio.follower, oldest - 1);
+
+    String counter = "'key':'" + base64("calls") + "'";
+    String atFirst = "{" + counter + ",'revision':" + first + "}";
+    assertRefused(COMPACTED, "kv/range", atFirst);
+    assertRefused(COMPACTED, "kv/txn", "{'success':[{'request_range':" + atFirst + "}]}");
+    assertRefused(COMPACTED, "maintenance/hashkv", "{'revision':" + first + "}");
+    JsonNode canceled = afterCreated("{" + counter + ",'start_revision':" + first + "}");
+    assertEquals(oldest, canceled.get("compact_revision").asLong());
+    JsonNode price = ok("kv/range", "{'key':'" + base64("price") + "','revision':" + first + "}");
+    assertEquals(base64("1"), price.at("/kvs/0/value").asText());
   }
 
   @Test

@@ -55,7 +55,9 @@ final class CompactionSchedule {
     long revisions =
         Math.max(
             due.revision() - view.compactedRevision(),
-            due.grantsRevision() - view.events().grantsCompacted());
+            Math.max(
+                due.grantsRevision() - view.events().grantsCompacted(),
+                due.countersRevision() - view.events().countersCompacted()));
     if (revisions < BATCH_REVISIONS
         && (revisions <= 0 || nowNanos - compactedAtNanos <= BATCH_NANOS)) {
       return null;

@@ -19,6 +19,7 @@ import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
 import io.lockstep.raft.spi.StateSnapshot;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * The replicated state machine. Only {@link #apply} and {@link #restore} change the state. One
@@ -37,7 +38,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   private volatile KvView view = new KvView(state);
 
   /** The oldest revision at the last call of {@link #snapshotBytesMax}, and its size. */
-  private long measuredRevision;
+  private List<Long> measuredRevisions = List.of();
 
   private long measuredBytes;
 
@@ -113,16 +114,23 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
 
   /**
    * The quota counts each object with its overhead in the heap, which a snapshot lacks. But a
-   * snapshot has the records of the oldest revision twice: among the keys, and in its events.
+   * snapshot has the records of the oldest revision twice: among the keys, and in its events. The
+   * same can hold for the revisions between compacted counters, and for the first one after them.
    */
   @Override
   public long snapshotBytesMax() {
-    long oldest = state.log().compacted() + 1;
-    if (oldest != measuredRevision) {
-      measuredRevision = oldest;
-      measuredBytes = state.log().at(oldest).events().stream().mapToLong(Event::weightBytes).sum();
+    EventLog log = state.log();
+    List<Long> oldest = List.of(log.compacted() + 1, log.countersCompacted() + 1);
+    if (!oldest.equals(measuredRevisions)) {
+      measuredRevisions = oldest;
+      measuredBytes =
+          oldest.stream()
+              .distinct()
+              .flatMap(revision -> log.at(revision).events().stream())
+              .mapToLong(Event::weightBytes)
+              .sum();
     }
-    return state.usedBytes() + measuredBytes;
+    return state.usedBytes() + measuredBytes + log.weightBefore(oldest.getLast());
   }
 
   @Override

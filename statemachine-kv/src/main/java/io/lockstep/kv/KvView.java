@@ -14,6 +14,7 @@ import io.lockstep.kv.apply.Usage;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.LeaseId;
@@ -60,9 +61,9 @@ import org.jspecify.annotations.Nullable;
  * A read-only view of all state after one entry. Immutable: any thread may read it without a lock,
  * and all reads of one view see the same state.
  *
- * <p>Methods that take a revision require that it is {@link #readable}. The remaining times of
- * leases and waits are measured from {@link #clusterTimeMillis}, or from the time given to {@link
- * #at}.
+ * <p>Methods that take a revision require that it is {@link #readable} in {@link #withHistoryOf}
+ * their keys. The remaining times of leases and waits are measured from {@link #clusterTimeMillis},
+ * or from the time given to {@link #at}.
  */
 public final class KvView {
   private final State state;
@@ -97,6 +98,22 @@ public final class KvView {
    */
   public KvView at(long clusterTimeMillis) {
     return new KvView(state, Math.max(state.clusterTimeMillis(), clusterTimeMillis), beforeUnload);
+  }
+
+  /** This view with only the history that has all changes of the keys in {@code range}. */
+  public KvView withHistoryOf(KeyRange range) {
+    return with(state.log().ofKeys(range));
+  }
+
+  /** As {@link #withHistoryOf}, for the keys that a revision has changed. */
+  public KvView withHistoryOfKeysChangedAt(long revision) {
+    return with(state.log().ofKeysChangedAt(revision));
+  }
+
+  private KvView with(EventLog part) {
+    return part.compacted() == compactedRevision()
+        ? this
+        : new KvView(state.with(part), latestMillis, beforeUnload);
   }
 
   /** The index of the last applied entry; 0 before the first. */

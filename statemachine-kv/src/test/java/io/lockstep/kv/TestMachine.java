@@ -104,6 +104,14 @@ public final class TestMachine {
     return restoredAt(restoreMillis(before), above);
   }
 
+  /** Returns a member that has loaded a snapshot of this one. */
+  public TestMachine restarted() {
+    TestMachine copy = new TestMachine(Chunks.restored(Chunks.of(machine)));
+    copy.now = now;
+    copy.leaderWallMillis = leaderWallMillis;
+    return copy;
+  }
+
   /** A wall-clock time at which {@code state} can be restored, also after an earlier restore. */
   static long restoreMillis(State state) {
     long lastRestore =
@@ -170,7 +178,9 @@ public final class TestMachine {
   /** Compacts as a leader would. */
   public void compactIfDue() {
     Command.Compact due = view().compaction();
-    if (due.revision() > view().compactedRevision() || due.grantsRevision() > 0) {
+    if (due.revision() > view().compactedRevision()
+        || due.grantsRevision() > 0
+        || due.countersRevision() > 0) {
       apply(due);
     }
   }

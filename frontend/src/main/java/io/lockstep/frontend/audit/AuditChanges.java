@@ -57,7 +57,7 @@ public final class AuditChanges {
       case SetLimits set -> json -> writeLimits(json, set);
       case SetQuota(Quota quota) -> json -> writeQuota(json, quota);
       case SetSequence set -> json -> writeSequence(json, set);
-      case Compact(long revision, _) -> change("compact", "revision", revision);
+      case Compact(long revision, _, _) -> change("compact", "revision", revision);
       case EtcdCompact(long revision) -> change("compact", "revision", revision);
       case Revert revert -> change("revert", "revision", revert.toRevision());
       case Undo undo -> json -> writeUndo(json, undo);

@@ -9,6 +9,7 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.watch.Event;
+import io.lockstep.kv.watch.EventLog;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,15 +32,20 @@ final class HistoryWarnings {
       return List.of();
     }
     return List.of(
-        (view.events().grantsCompacted() > view.compactedRevision()
-                ? "The history of locks"
-                : "The history")
+        shortestHistory(view.events())
             + " reaches back only "
             + (view.limits().historyMillisExpected() - shortfall) / 1_000
             + " s, but history_age_max is "
             + view.limits().historyMillisMax() / 1_000
             + " s: older changes did not fit into a quarter of the quota. "
             + advice(view, reader));
+  }
+
+  private static String shortestHistory(EventLog log) {
+    if (log.countersCompacted() > log.compacted()) {
+      return "The history of locks and counters";
+    }
+    return log.grantsCompacted() > log.compacted() ? "The history of locks" : "The history";
   }
 
   private static String advice(KvView view, @Nullable Authorization reader) {

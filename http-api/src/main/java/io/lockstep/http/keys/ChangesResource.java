@@ -48,7 +48,7 @@ public final class ChangesResource {
           (x, view) ->
               new ChangePage(
                       x,
-                      view,
+                      historyOf(view, kind, KeyRange.prefix(name)),
                       wanted,
                       subject(view, kind, readable(x.access().reader(view), kind, name)))
                   .counting(total)
@@ -66,10 +66,18 @@ public final class ChangesResource {
           consistency,
           new Need.OnName(kind, Verb.READ, name),
           (x, view) ->
-              new ChangePage(x, view, wanted, subject(view, kind, name::equals))
+              new ChangePage(
+                      x,
+                      historyOf(view, kind, KeyRange.of(name)),
+                      wanted,
+                      subject(view, kind, name::equals))
                   .counting(total)
                   .search());
     }
+  }
+
+  private static KvView historyOf(KvView view, ObjectKind kind, KeyRange names) {
+    return kind == ObjectKind.KEY ? view.withHistoryOf(names) : view;
   }
 
   private static ObjectKind kindOf(@Nullable String kind) {

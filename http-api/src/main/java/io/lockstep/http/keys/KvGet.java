@@ -16,6 +16,7 @@ import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.watch.PollQuery;
 import io.lockstep.frontend.watch.WatchHub;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Need;
@@ -68,7 +69,7 @@ public final class KvGet {
         consistency,
         past.revision(),
         Need.onKey(Verb.READ, key),
-        (x, view) -> read(x, view, key, raw, past.in(view)));
+        (x, view) -> read(x, view, key, raw, past.in(view, KeyRange.of(key))));
   }
 
   /** Throws if a key is too short or too long. {@code hint} is for an empty key. */

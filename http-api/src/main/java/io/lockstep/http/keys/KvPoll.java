@@ -10,6 +10,7 @@ import io.lockstep.frontend.watch.LongPoll;
 import io.lockstep.frontend.watch.PollQuery;
 import io.lockstep.frontend.watch.WatchHub;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Verb;
@@ -97,7 +98,7 @@ final class KvPoll {
 
     @Override
     public void compacted(Exchange exchange, LocalState state) {
-      throw new ProblemException(Keys.compacted(state.view()));
+      throw new ProblemException(Keys.compacted(state.view().withHistoryOf(KeyRange.of(key))));
     }
   }
 }

@@ -115,7 +115,7 @@ final class KvRange {
   }
 
   private static void range(Exchange exchange, KvView view, Page page) {
-    long revision = page.at().in(view);
+    long revision = page.at().in(view, KeyRange.prefix(page.prefix()));
     int bytesMax = exchange.loop().options().sizes().pageBytesMax();
     RangePage found = view.range(page.prefix(), page.after(), page.limit(), bytesMax, revision);
     JsonWriter json = exchange.json().begin().name("items").beginArray();
@@ -135,7 +135,7 @@ final class KvRange {
   }
 
   private static void list(Exchange exchange, KvView view, Page page) {
-    long revision = page.at().in(view);
+    long revision = page.at().in(view, KeyRange.prefix(page.prefix()));
     Bytes delimiter = page.delimiter() == null ? Bytes.EMPTY : page.delimiter();
     int bytesMax = exchange.loop().options().sizes().pageBytesMax();
     KeyListing listing =

@@ -8,6 +8,7 @@ import io.lockstep.frontend.request.TimeParameters;
 import io.lockstep.frontend.request.Times;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.KeyRange;
 
 /**
  * The revision at which a client reads keys. At most one of the components is not 0.
@@ -34,13 +35,13 @@ record PastRevision(long revision, long timeMillis) {
     return exchange.serverContext().nodeInfo().wallMillis();
   }
 
-  /** The revision to read in {@code view}. Throws if it is compacted or does not exist yet. */
-  long in(KvView view) {
+  /** The revision at which to read some keys. Throws if it is compacted or does not exist yet. */
+  long in(KvView view, KeyRange keys) {
     if (revision != 0) {
-      KvGet.requireReadable(view, revision);
+      KvGet.requireReadable(view.withHistoryOf(keys), revision);
       return revision;
     }
-    return timeMillis == 0 ? view.revision() : at(view, timeMillis);
+    return timeMillis == 0 ? view.revision() : at(view.withHistoryOf(keys), timeMillis);
   }
 
   /** The revision that was the latest one at a time. Throws if the history does not tell. */

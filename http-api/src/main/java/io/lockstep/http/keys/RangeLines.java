@@ -7,6 +7,7 @@ import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.server.ResponseStream;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.key.RangePage;
 import io.lockstep.raft.bytes.Bytes;
@@ -34,7 +35,7 @@ final class RangeLines {
     this.exchange = exchange;
     this.view = view;
     this.page = page;
-    this.revision = page.at().in(view);
+    this.revision = page.at().in(view, KeyRange.prefix(page.prefix()));
     this.after = page.after();
     this.remaining = limited ? page.limit() : Long.MAX_VALUE;
     this.out = new ResponseStream(exchange, this::sendChunk);

@@ -51,7 +51,7 @@ public final class RevertResource {
         new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(prefix)),
         (x, view) -> {
           EventLog log = view.events();
-          long revision = target.in(view);
+          long revision = target.in(view.withHistoryOf(KeyRange.prefix(prefix)));
           Differences keys = new KeyDifferences(log.keysAt(revision), log.keys(), prefix);
           Iterator<Differences> oneStep = List.of(keys).iterator();
           new RevertPreview(

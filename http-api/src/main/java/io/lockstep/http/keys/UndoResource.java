@@ -53,7 +53,7 @@ public final class UndoResource {
         exchange,
         new Consistency.Linearizable(),
         (x, view) -> {
-          RevertTarget.requireInHistory(view, revision);
+          RevertTarget.requireInHistory(view.withHistoryOfKeysChangedAt(revision), revision);
           boolean inSteps = allowsSteps && view.undoSteps(revision).areSeveral();
           Command.Undo first = new Command.Undo(revision, inSteps ? 0 : Command.Undo.WHOLE);
           Iterator<Differences> steps = new Steps(x, view, first);

@@ -1,15 +1,18 @@
 package io.lockstep.http.keys;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.frontend.server.HttpOptions;
+import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.kv.command.Level;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,8 +38,46 @@ class CountersTest {
     String request = "{'delta':1,'max':2,'ttl':'1h'}";
     String lease = add("rate", request).get("lease").asText();
     assertEquals(lease, add("rate", request).get("lease").asText());
-    assertEquals("out-of-bounds", add("rate", request).get("code").asText());
+    JsonNode refusal = add("rate", request);
+    assertEquals("out-of-bounds", refusal.get("code").asText());
+    long rest = refusal.path("expires_in_ms").asLong();
+    assertTrue(rest > 0 && rest <= 3_600_000, refusal::toString);
     assertEquals(3_600_000, http.get("/v1/leases/" + lease).json().get("ttl_ms").asLong());
+  }
+
+  @Test
+  void counterThatAnOperatorHasResetGetsItsTtlAgain() throws IOException {
+    http.put("/v1/kv/reset", "0");
+    add("reset", "{'delta':1,'max':1,'ttl':'1h'}");
+    assertTrue(http.get("/v1/kv/reset").json().hasNonNull("lease"));
+  }
+
+  @Test
+  void compactedCountersAreRefusedAndOtherKeysKeepTheirPast() throws IOException {
+    http.put("/v1/kv/past/price", "old");
+    long counted = add("past/calls", "{'delta':1,'ttl':'1h'}").get("revision").asLong();
+    long oldest = http.put("/v1/kv/past/price", "new").json().get("revision").asLong();
+    Compaction.compactCountersTo(node, oldest - 1);
+
+    String lines = "Accept: application/x-ndjson";
+    for (RawHttpClient.Response refusal :
+        List.of(
+            http.get("/v1/kv/past/calls?at_revision=" + counted),
+            http.get("/v1/kv/past/?prefix&at_revision=" + counted),
+            http.get("/v1/kv/past/?prefix&keys&at_revision=" + counted),
+            http.get("/v1/kv/past/?prefix&at_revision=" + counted, lines),
+            http.get("/v1/kv/past/calls-2?wait=1s&since=" + (counted - 1)),
+            http.get("/v1/watch/past/?prefix&from=" + counted, lines),
+            http.get("/v1/revert/past/?to_revision=" + counted),
+            http.get("/v1/undo/" + counted))) {
+      assertEquals(410, refusal.status(), refusal::text);
+      assertEquals(oldest, refusal.json().get("oldest_revision").asLong(), refusal::text);
+    }
+    assertFalse(http.get("/v1/changes/past/?prefix").json().get("complete").asBoolean());
+    assertTrue(http.get("/v1/changes/past/price").json().get("complete").asBoolean());
+    assertEquals("old", http.get("/v1/kv/past/price?raw&at_revision=" + counted).text());
+    assertEquals(200, http.get("/v1/revert/past/price?to_revision=" + counted).status());
+    assertEquals("1", http.get("/v1/kv/past/calls?raw&at_revision=" + oldest).text());
   }
 
   @Test

@@ -12,7 +12,9 @@ final class CompactCommands {
   static Result compact(Draft draft, Command.Compact compact) {
     draft.compactGrants(
         Math.min(compact.grantsRevision(), draft.state().compactionLimitOfGrants()));
-    return compact(draft, compact.revision());
+    Result done = compact(draft, compact.revision());
+    draft.compactCounters(compact.countersRevision());
+    return done;
   }
 
   private static Result compact(Draft draft, long revision) {

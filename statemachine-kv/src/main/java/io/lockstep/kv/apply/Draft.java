@@ -220,13 +220,6 @@ final class Draft {
     return log.latest().number();
   }
 
-  /** The keys at {@code revision}; null if it does not exist or etcd's API cannot read it. */
-  @Nullable KeySpace keysAt(long revision) {
-    return revision >= oldestRevision() && revision <= revision()
-        ? log.keysAt(revision, meter)
-        : null;
-  }
-
   /** The closed revisions. */
   EventLog log() {
     return log;
@@ -235,11 +228,6 @@ final class Draft {
   /** The steps that undo a revision of the history. */
   UndoSteps undoSteps(long revision) {
     return new UndoSteps(log.at(revision).events(), limits.keysOfRevertMax(level));
-  }
-
-  /** The oldest revision that etcd's API can read. */
-  long oldestRevision() {
-    return log.oldestForEtcd();
   }
 
   /** The revision that the next changes will get. */
@@ -337,6 +325,10 @@ final class Draft {
 
   void compactGrants(long upTo) {
     log = log.compactGrants(upTo);
+  }
+
+  void compactCounters(long upTo) {
+    log = log.compactCounters(upTo);
   }
 
   void compactForEtcd(long revision) {

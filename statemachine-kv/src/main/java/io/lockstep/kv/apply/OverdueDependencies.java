@@ -176,10 +176,10 @@ final class OverdueDependencies {
 
   /** A revert can attach keys to the leases that they had at the target revision. */
   private void revert(Command.Revert revert) {
+    KeyRange range = KeyRange.prefix(revert.prefix());
     if (draft.level < Level.FOURTH) {
       examined = EXAMINED_MAX + 1;
-    } else if (readsRanges && draft.log().contains(revert.toRevision())) {
-      KeyRange range = KeyRange.prefix(revert.prefix());
+    } else if (readsRanges && draft.log().ofKeys(range).contains(revert.toRevision())) {
       range(range);
       range(draft.log().keysAt(revert.toRevision(), draft.meter), range);
     }

@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.KeysChanged;
 import io.lockstep.kv.command.Failure.RevertOutOfHistory;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
@@ -33,7 +34,7 @@ final class RevertCommands {
   private RevertCommands() {}
 
   static Result revert(Draft draft, Revert revert, String principal) {
-    EventLog log = draft.log();
+    EventLog log = draft.log().ofKeys(KeyRange.prefix(revert.prefix()));
     for (long revision : List.of(revert.toRevision(), revert.previewRevision())) {
       if (!log.contains(revision)) {
         return new RevertOutOfHistory(revision, log.compacted() + 1, draft.revision());
@@ -48,7 +49,7 @@ final class RevertCommands {
   }
 
   static Result undo(Draft draft, Command.Undo undo, String principal) {
-    EventLog log = draft.log();
+    EventLog log = draft.log().ofKeysChangedAt(undo.revision());
     if (!log.contains(undo.revision())) {
       return new RevertOutOfHistory(undo.revision(), log.compacted() + 1, draft.revision());
     }

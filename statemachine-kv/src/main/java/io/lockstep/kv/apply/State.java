@@ -23,6 +23,7 @@ import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.tree.Tree;
+import io.lockstep.kv.watch.CounterCompaction;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.Revision;
 
@@ -116,6 +117,11 @@ public record State(
   /** Returns a copy of this state with the given users and roles. */
   public State with(AccessState changed) {
     return with(changed, log, tree);
+  }
+
+  /** Returns this state with a part of its history. Only readers may get it. */
+  public State with(EventLog part) {
+    return with(access, part, tree);
   }
 
   /** Returns this state without the keys, the znodes and the history. Only readers may get it. */
@@ -231,11 +237,23 @@ public record State(
             Math.min(log.floorByNominalWeight(kept), recent));
     long byAge = log.floorByAge(now - limits.historyMillisMax());
     long needed = Math.min(floorForEtcd(now), floorForUndo(now));
-    EventLog after =
-        log.compact(Math.min(byAge, floorByCount())).shrink(kept, Math.min(byWeight, needed));
+    EventLog aged = log.compact(Math.min(byAge, floorByCount()));
+    long upTo = Math.min(byWeight, needed);
+    long halfFull = Math.min(log.floorByNominalWeight(kept / 2), Math.min(recent, needed));
+    EventLog thinned =
+        level >= Level.ELEVENTH
+            ? CounterCompaction.shrink(
+                aged.shrinkGrants(kept, upTo), kept, Math.max(upTo, halfFull))
+            : null;
+    EventLog after = thinned != null ? thinned : aged.shrink(kept, upTo);
     boolean thinsGrants =
         after.grantsCompacted() > Math.max(after.compacted(), log.grantsCompacted());
-    return new Command.Compact(after.compacted(), thinsGrants ? after.grantsCompacted() : 0);
+    boolean thinsCounters =
+        after.countersCompacted() > Math.max(after.compacted(), log.countersCompacted());
+    return new Command.Compact(
+        after.compacted(),
+        thinsGrants ? after.grantsCompacted() : 0,
+        thinsCounters ? after.countersCompacted() : 0);
   }
 
   /**

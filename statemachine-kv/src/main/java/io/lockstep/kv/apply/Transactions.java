@@ -31,6 +31,7 @@ import io.lockstep.kv.key.TxnEvaluator;
 import io.lockstep.kv.key.TxnEvaluator.Facts;
 import io.lockstep.kv.key.TxnEvaluator.Verdict;
 import io.lockstep.kv.lease.LeaseTable;
+import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,9 +158,13 @@ final class Transactions {
   }
 
   private Result find(KeyQuery query) {
-    KeySpace keys = query.revision() <= 0 ? draft.keys : draft.keysAt(query.revision());
-    if (keys == null) {
-      return new RevisionUnreadable(query.revision(), draft.oldestRevision(), draft.revision());
+    KeySpace keys = draft.keys;
+    if (query.revision() > 0) {
+      EventLog log = draft.log().ofKeys(query.range());
+      if (query.revision() < log.oldestForEtcd() || query.revision() > draft.revision()) {
+        return new RevisionUnreadable(query.revision(), log.oldestForEtcd(), draft.revision());
+      }
+      keys = log.keysAt(query.revision(), draft.meter);
     }
     readsLeft -= QueryEvaluator.keysRead(query, keys);
     if (readsLeft < 0) {

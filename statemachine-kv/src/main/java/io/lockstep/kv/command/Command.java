@@ -716,11 +716,22 @@ public sealed interface Command {
   /** Deletes a group. Refused while one of its workers has a lease. */
   record DeleteGroup(Bytes group) implements OfShards, OwnerDependent {}
 
-  /** Removes the history up to {@code revision}, except the revisions that the limits keep. */
-  record Compact(long revision, long grantsRevision) implements OfCluster, Audited {
-    /** With a {@code grantsRevision} of 0, the revisions of grants stay as long as the others. */
+  /**
+   * Removes the history up to {@code revision}, except the revisions that the limits keep.
+   *
+   * @param grantsRevision removes the revisions of grants up to this one too; 0 for none
+   * @param countersRevision the same for the revisions of counters
+   */
+  record Compact(long revision, long grantsRevision, long countersRevision)
+      implements OfCluster, Audited {
+    /** Removes all kinds of revisions alike. */
     public Compact(long revision) {
       this(revision, 0);
+    }
+
+    /** Keeps the revisions of counters as long as those of other keys. */
+    public Compact(long revision, long grantsRevision) {
+      this(revision, grantsRevision, 0);
     }
   }
 

@@ -75,6 +75,7 @@ final class CommandCodec {
   private static final int ADD_BOUNDED = 102;
   private static final int SET_LEADER_ZONE = 103;
   private static final int ADD_WITH_TTL = 104;
+  private static final int COMPACT_COUNTERS = 127;
   private static final int COMPACT_GRANTS = 129;
 
   private CommandCodec() {}
@@ -154,6 +155,7 @@ final class CommandCodec {
       case 10 -> new ServerAlive(FieldCodec.server(in));
       case 11 -> new Compact(in.varint());
       case COMPACT_GRANTS -> new Compact(in.varint(), Fields.number(in) + 1);
+      case COMPACT_COUNTERS -> new Compact(in.varint(), Fields.number(in), Fields.number(in) + 1);
       case ETCD_COMPACT -> new EtcdCompact(in.varint());
       case 12 -> new SetLimits(LimitsCodec.read(in));
       case 13, ADD_BOUNDED, ADD_WITH_TTL -> readAdd(in, tag);
@@ -413,7 +415,12 @@ final class CommandCodec {
   }
 
   private static void writeCompact(ByteWriter out, Compact compact) {
-    if (compact.grantsRevision() == 0) {
+    if (compact.countersRevision() != 0) {
+      out.u8(COMPACT_COUNTERS)
+          .varint(compact.revision())
+          .varint(compact.grantsRevision())
+          .varint(compact.countersRevision() - 1);
+    } else if (compact.grantsRevision() == 0) {
       out.u8(11).varint(compact.revision());
     } else {
       out.u8(COMPACT_GRANTS).varint(compact.revision()).varint(compact.grantsRevision() - 1);

@@ -17,6 +17,7 @@ import static io.lockstep.kv.command.Level.FIRST;
 import static io.lockstep.kv.command.Level.FOURTH;
 import static io.lockstep.kv.command.Level.NINTH;
 import static io.lockstep.kv.command.Level.SECOND;
+import static io.lockstep.kv.command.Level.ELEVENTH;
 import static io.lockstep.kv.command.Level.SEVENTH;
 import static io.lockstep.kv.command.Level.SIXTH;
 import static io.lockstep.kv.command.Level.TENTH;
@@ -196,7 +197,10 @@ public record CommandTraits(
       case Command.FirstQuota _ ->
           row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.SetLimits c -> administers(c, c.changesAll() ? 1 : 8, FIRST);
-      case Command.Compact c -> administers(c, 1, FIRST).from(SEVENTH, c.grantsRevision() > 0);
+      case Command.Compact c ->
+          administers(c, 1, FIRST)
+              .from(SEVENTH, c.grantsRevision() > 0)
+              .from(ELEVENTH, c.countersRevision() > 0);
       case Command.EtcdCompact c -> administers(c, 13, THIRD);
       case Command.SetQuota c -> administers(c, 13, THIRD).from(FOURTH, c.quota().level() > THIRD);
       case Command.RaiseRevision c -> administers(c, 13, THIRD);

@@ -7,7 +7,6 @@ import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LimitsCodec;
 import io.lockstep.kv.command.Zones;
-import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.KeySpaceCodec;
 import io.lockstep.kv.key.StampCodec;
 import io.lockstep.kv.member.MemberTableCodec;
@@ -207,8 +206,7 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
   }
 
   private static void writeKeys(State state, ItemWriter out) throws IOException {
-    KeySpace oldest = state.log().keysAt(state.log().compacted() + 1);
-    KeySpaceCodec.write(out, oldest, new StampCodec(state.level()));
+    KeySpaceCodec.write(out, state.log().oldestKeys(), new StampCodec(state.level()));
   }
 
   private static void readKeys(ItemReader in, StateBuilder state) throws IOException {

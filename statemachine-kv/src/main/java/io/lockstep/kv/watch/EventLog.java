@@ -1,5 +1,6 @@
 package io.lockstep.kv.watch;
 
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.map.Digest;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>From level 7 on, the log has two series (ADR 48). A revision of <em>data</em> changes a key or
  * a znode. All others are revisions of <em>grants</em>, and may be compacted earlier. The keys stay
- * readable at such a revision.
+ * readable at such a revision. From level 11 on, revisions of counters may be compacted earlier
+ * too, so a reader of past keys must first call {@link #ofKeys}.
  *
  * <p>Revisions are stored in chunks. Each chunk of data holds the key space at its last revision,
  * and these key spaces share their unchanged tree nodes. A read at an old revision takes the key
@@ -23,11 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventLog {
   private record Content(
-      RevisionSeries data,
-      RevisionSeries grants,
-      Revision latest,
-      KeySpace keys,
-      long nominalTotal) {}
+      DataSeries data, RevisionSeries grants, Revision latest, KeySpace keys, long nominalTotal) {}
 
   private final Content content;
   private final HistoryStart start;
@@ -56,15 +54,16 @@ public final class EventLog {
   /** Creates a log with one revision. {@code keys} are the keys after it. */
   public static EventLog startingAt(
       long number, long clusterTimeMillis, Stamp stamp, KeySpace keys, List<Event> events) {
-    return empty(new HistoryStart(number - 1, number - 1, stamp.timeMillis(), keys, 0))
+    HistoryStart start = new HistoryStart(number - 1, number - 1, stamp.timeMillis(), keys, 0);
+    return empty(start, CompactedCounters.NONE)
         .with(number, clusterTimeMillis, stamp, keys, events);
   }
 
   /** A log that needs its first revision. */
-  static EventLog empty(HistoryStart start) {
+  static EventLog empty(HistoryStart start, CompactedCounters counters) {
     Revision none = new Revision(start.compacted(), 0, Stamp.NONE, List.of(), 0, 0);
     Content content =
-        new Content(RevisionSeries.EMPTY, RevisionSeries.EMPTY, none, start.keys(), 0);
+        new Content(DataSeries.empty(counters), RevisionSeries.EMPTY, none, start.keys(), 0);
     return new EventLog(content, start, 0, RevisionClock.UNSET, RevisionsBeforeRaise.NONE);
   }
 
@@ -103,6 +102,10 @@ public final class EventLog {
     return start;
   }
 
+  CompactedCounters counters() {
+    return content.data.counters();
+  }
+
   /**
    * The revision that follows {@code number}; null if there is none, or if it is lost. If there is
    * one, no later revision of data is lost. Until the next compaction this also finds the {@link
@@ -134,7 +137,34 @@ public final class EventLog {
 
   /** After this revision, the log has all events of {@code selection}. */
   public long compactedFor(Selection selection) {
-    return selection.topic() == null ? compacted() : grantsCompacted();
+    if (selection.topic() != null) {
+      return grantsCompacted();
+    }
+    return counters().upTo() > 0 && counters().overlaps(selection.names())
+        ? counters().upTo()
+        : compacted();
+  }
+
+  /** After this revision, the log has the changes of all keys. */
+  public long countersCompacted() {
+    return Math.max(compacted(), counters().upTo());
+  }
+
+  /** The part of this log that has all changes of the keys in {@code range}. */
+  public EventLog ofKeys(KeyRange range) {
+    return counters().overlaps(range) ? compact(countersCompacted()) : this;
+  }
+
+  /** The part of this log that has all changes of the keys that a revision has changed. */
+  public EventLog ofKeysChangedAt(long number) {
+    if (!contains(number) || number > countersCompacted()) {
+      return this;
+    }
+    boolean isKept =
+        dataFrom(number) == number
+            && at(number).events().stream()
+                .noneMatch(event -> event instanceof Event.OfKey of && counters().covers(of.key()));
+    return isKept ? this : compact(countersCompacted());
   }
 
   /** The part of this log that has the events of all kinds. */
@@ -274,6 +304,11 @@ public final class EventLog {
     return keysAt(number);
   }
 
+  /** The keys from which a snapshot's reader computes those of all later revisions. */
+  public KeySpace oldestKeys() {
+    return counters().removeFrom(keysAt(compacted() + 1));
+  }
+
   /** An upper bound of the number of changes of data after a revision that the log contains. */
   public long eventsAfterMax(long number) {
     return content.data.weightAfter(number) / RevisionWeights.EVENT_BYTES;
@@ -339,26 +374,23 @@ public final class EventLog {
       long number, long clusterTimeMillis, Stamp stamp, KeySpace keys, List<Event> events) {
     boolean isSplit = start.isSplitAt(number);
     boolean ofGrants = isSplit && !RevisionWeights.changesData(events);
-    RevisionSeries series = ofGrants ? content.grants : content.data;
+    DataSeries data = content.data;
+    RevisionSeries grants = content.grants;
+    long weightBefore = ofGrants ? grants.totalWeight() : data.totalWeightBefore(number);
     Revision next =
-        new Revision(
-            number, clusterTimeMillis, stamp, events, series.totalWeight(), content.nominalTotal);
+        new Revision(number, clusterTimeMillis, stamp, events, weightBefore, content.nominalTotal);
     long nominal = events.isEmpty() ? 0 : RevisionWeights.nominal(events);
-    if (ofGrants && RevisionWeights.isPacked(events, nominal)) {
-      PackedRevision packed = PackedRevision.of(next);
-      series =
-          series.append(packed, RevisionWeights.ofPacked(packed.events(), nominal), KeySpace.EMPTY);
-    } else {
+    if (!ofGrants) {
       long weight = isSplit ? RevisionWeights.ofUnpacked(events, nominal) : nominal;
-      series = series.append(next, weight, ofGrants ? KeySpace.EMPTY : keys);
+      data = data.append(next, weight, keys);
+    } else if (RevisionWeights.isPacked(events, nominal)) {
+      PackedRevision packed = PackedRevision.of(next);
+      grants =
+          grants.append(packed, RevisionWeights.ofPacked(packed.events(), nominal), KeySpace.EMPTY);
+    } else {
+      grants = grants.append(next, RevisionWeights.ofUnpacked(events, nominal), KeySpace.EMPTY);
     }
-    Content grown =
-        new Content(
-            ofGrants ? content.data : series,
-            ofGrants ? series : content.grants,
-            next,
-            keys,
-            content.nominalTotal + nominal);
+    Content grown = new Content(data, grants, next, keys, content.nominalTotal + nominal);
     return new EventLog(grown, start, etcdCompaction, clock, beforeRaise);
   }
 
@@ -374,6 +406,7 @@ public final class EventLog {
     long oldest = floor + 1;
     KeySpace oldestKeys = dataFrom(oldest) == oldest ? KeySpace.EMPTY : keysAt(oldest);
     return from(
+        content.data,
         new HistoryStart(
             floor,
             Math.max(floor, grantsCompacted()),
@@ -388,14 +421,32 @@ public final class EventLog {
     return last == null
         ? this
         : from(
+            content.data,
             new HistoryStart(
                 compacted(), last.number(), start.timeMillis(), start.keys(), start.splitFrom()));
   }
 
-  private EventLog from(HistoryStart later) {
+  /**
+   * As {@link #compact}, only for the revisions of counters and of grants. It reads each revision
+   * of data between {@link #countersCompacted} and {@code upTo}.
+   */
+  public EventLog compactCounters(long upTo) {
+    long end = dataUpTo(Math.min(upTo, latest().number() - 1) + 1);
+    if (end <= countersCompacted() + 1) {
+      return this;
+    }
+    DataSeries data = content.data.withoutCountersBefore(end);
+    KeySpace oldestKeys = data.counters().removeFrom(keysAt(compacted() + 1));
+    long grants = Math.max(grantsCompacted(), end - 1);
+    return from(
+        data,
+        new HistoryStart(compacted(), grants, start.timeMillis(), oldestKeys, start.splitFrom()));
+  }
+
+  private EventLog from(DataSeries data, HistoryStart later) {
     Content kept =
         new Content(
-            content.data.from(later.compacted() + 1),
+            data.from(later.compacted() + 1),
             content.grants.from(later.grantsCompacted() + 1),
             latest(),
             keys(),
@@ -408,11 +459,16 @@ public final class EventLog {
    * after {@code upTo} stay.
    */
   public EventLog shrink(long bytesMax, long upTo) {
+    EventLog thinned = shrinkGrants(bytesMax, upTo);
+    return thinned.compact(Math.min(upTo, thinned.floorByWeight(bytesMax)));
+  }
+
+  /** As {@link #shrink}, but compacts no data. */
+  public EventLog shrinkGrants(long bytesMax, long upTo) {
     long room = bytesMax - content.data.weight();
     long grants =
         last(grantsCompacted(), upTo, number -> content.grants.weightAfter(number - 1) > room);
-    EventLog thinned = compactGrants(grants);
-    return thinned.compact(Math.min(upTo, thinned.floorByWeight(bytesMax)));
+    return compactGrants(grants);
   }
 
   /**
@@ -461,6 +517,7 @@ public final class EventLog {
   public long digest() {
     long sum = content.data.sumOfDigests() + content.grants.sumOfDigests();
     Digest digest = start.addTo(clock.addTo(new Digest(latest().number() - compacted()).add(sum)));
+    counters().addTo(digest);
     return (etcdCompaction == 0 ? digest : digest.add(etcdCompaction)).value();
   }
 }

@@ -8,6 +8,7 @@ import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.KeySpaceCodec;
 import io.lockstep.kv.key.StampCodec;
+import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.tree.TreeTableCodec;
 import io.lockstep.kv.tree.ZnodeEvent;
 import io.lockstep.kv.watch.Event.KeyChange;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A record that a revision wrote has the stamp of the revision. The previous record of a key is
  * written only for events in the oldest revision. For later events, the reader looks it up in the
  * keys that it has computed so far.
+ *
+ * <p>For the keys of {@link CompactedCounters}, the revision after {@link CompactedCounters#upTo}
+ * takes the place of the oldest one. Their records at that revision precede its events.
  */
 public final class EventLogCodec {
   /** The constants in the order of their codes. */
@@ -39,11 +43,18 @@ public final class EventLogCodec {
   private final ItemReader in;
   private final StampCodec stamps;
   private final long oldest;
+  private final CompactedCounters counters;
 
   /** The keys after the events that were read, and at least after the oldest revision. */
   private KeySpace keys;
 
-  private EventLogCodec(ItemReader in, StampCodec stamps, long oldest, KeySpace oldestKeys) {
+  private EventLogCodec(
+      ItemReader in,
+      StampCodec stamps,
+      long oldest,
+      CompactedCounters counters,
+      KeySpace oldestKeys) {
+    this.counters = counters;
     this.in = in;
     this.stamps = stamps;
     this.oldest = oldest;
@@ -61,6 +72,10 @@ public final class EventLogCodec {
           .varint(start.timeMillis())
           .varint(start.splitFrom());
     }
+    CompactedCounters counters = log.counters();
+    if (level >= Level.ELEVENTH) {
+      counters.write(bounds);
+    }
     out.end();
     long previous = log.compacted();
     RevisionCursor revisions = log.from(oldest);
@@ -72,11 +87,16 @@ public final class EventLogCodec {
       }
       previous = next.number();
       out.end();
+      if (counters.beginAt(next.number())) {
+        KeySpaceCodec.write(out, counters.selectFrom(log.keysAt(next.number())), stamps);
+      }
       for (Event event : next.events()) {
         ByteWriter item = out.begin();
         EventCodec.write(item, event);
         if (event instanceof Event.OfKey change) {
-          writeChange(item, change, next.number() == oldest, stamps);
+          boolean withPrevious =
+              next.number() == oldest || counters.lackPastOf(change.key(), next.number());
+          writeChange(item, change, withPrevious, stamps);
         }
         out.end();
       }
@@ -84,7 +104,7 @@ public final class EventLogCodec {
   }
 
   private static void writeChange(
-      ByteWriter out, Event.OfKey event, boolean oldest, StampCodec stamps) {
+      ByteWriter out, Event.OfKey event, boolean withPrevious, StampCodec stamps) {
     out.u8(Fields.code(KEY_CHANGES, event.change()));
     KeyRecord current = event.current();
     if (current == null) {
@@ -92,7 +112,7 @@ public final class EventLogCodec {
     } else {
       KeySpaceCodec.write(out, current);
     }
-    if (oldest) {
+    if (withPrevious) {
       KeyRecord previous = event.previous();
       out.bool(previous != null);
       if (previous != null) {
@@ -115,22 +135,28 @@ public final class EventLogCodec {
       throw new Malformed("revisions begin at 1");
     }
     EventLog log = null;
+    CompactedCounters counters = CompactedCounters.NONE;
     if (level >= Level.SEVENTH) {
       long grantsCompacted = oldest - 1 + FieldCodec.number(head, later);
-      log =
-          EventLog.empty(
-              new HistoryStart(
-                  oldest - 1,
-                  grantsCompacted,
-                  Fields.number(head),
-                  oldestKeys,
-                  Fields.number(head)));
+      HistoryStart start =
+          new HistoryStart(
+              oldest - 1, grantsCompacted, Fields.number(head), oldestKeys, Fields.number(head));
+      counters = level >= Level.ELEVENTH ? CompactedCounters.read(head) : counters;
+      if (counters.upTo() > grantsCompacted || counters.upTo() > 0 && counters.upTo() < oldest) {
+        throw new Malformed("the compacted counters lie outside the compacted grants");
+      }
+      log = EventLog.empty(start, counters);
     }
     head.end();
-    EventLogCodec reader = new EventLogCodec(in, new StampCodec(level), oldest, oldestKeys);
+    EventLogCodec reader =
+        new EventLogCodec(in, new StampCodec(level), oldest, counters, oldestKeys);
     do {
       log = reader.readRevision(log);
     } while (log.latest().number() - oldest < later);
+    long firstComplete = counters.upTo() + 1;
+    if (counters.beginAt(firstComplete) && log.dataFrom(firstComplete) != firstComplete) {
+      throw new Malformed("no change of data follows the compacted counters");
+    }
     return log;
   }
 
@@ -147,6 +173,12 @@ public final class EventLogCodec {
     head.end();
     if (count == 0 && number != oldest) {
       throw new Malformed("revision " + number + " has no events");
+    }
+    if (counters.beginAt(number)) {
+      MapCursor<Bytes, KeyRecord> records = KeySpaceCodec.read(in, stamps).cursor();
+      for (KeyRecord next = records.nextValue(); next != null; next = records.nextValue()) {
+        keys = keys.put(next);
+      }
     }
     List<Event> events = new ArrayList<>(1);
     for (int i = 0; i < count; i++) {
@@ -175,7 +207,7 @@ public final class EventLogCodec {
     KeyChange change = Fields.constant(KEY_CHANGES, item);
     KeyRecord current = change == KeyChange.PUT ? KeySpaceCodec.record(item, stamp) : null;
     Bytes key = current == null ? Fields.key(item) : current.key();
-    if (revision == oldest) {
+    if (revision == oldest || counters.lackPastOf(key, revision)) {
       // If the key space has an equal record, reuse that object, so that the value is in memory
       // only once.
       KeyRecord known = keys.get(key);

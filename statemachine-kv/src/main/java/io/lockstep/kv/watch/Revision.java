@@ -10,7 +10,7 @@ import java.util.List;
  * @param clusterTimeMillis the cluster time at which it was created
  * @param stamp its wall-clock time and its author
  * @param events the changes of this revision. There are none in the first revision of a cluster, in
- *     a revision to which the cluster was raised, and in a compacted revision of grants
+ *     a revision to which the cluster was raised, and in a compacted revision of grants or counters
  * @param weightBefore for the history's own use, like {@code nominalBefore}
  */
 public record Revision(
@@ -33,6 +33,10 @@ public record Revision(
   @Override
   public Revision unpacked() {
     return this;
+  }
+
+  Revision withWeightBefore(long weight) {
+    return new Revision(number, clusterTimeMillis, stamp, events, weight, nominalBefore);
   }
 
   long digest() {

@@ -1,5 +1,6 @@
 package io.lockstep.kv.watch;
 
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,9 +12,9 @@ public final class RevisionCursor {
   private final Walk grants;
 
   /** A cursor before revision {@code number}. */
-  RevisionCursor(RevisionSeries data, RevisionSeries grants, long number) {
-    this.data = new Walk(data, number);
-    this.grants = new Walk(grants, number);
+  RevisionCursor(DataSeries data, RevisionSeries grants, long number) {
+    this.data = new Walk(data::chunkFrom, number);
+    this.grants = new Walk(grants::chunkFrom, number);
   }
 
   /** The next revision; null after the last. */
@@ -22,13 +23,13 @@ public final class RevisionCursor {
   }
 
   private static final class Walk {
-    private final RevisionSeries series;
+    private final LongFunction<@Nullable RevisionChunk> chunkFrom;
     private @Nullable RevisionChunk chunk;
     private int position;
 
-    Walk(RevisionSeries series, long number) {
-      this.series = series;
-      chunk = series.chunkFrom(number);
+    Walk(LongFunction<@Nullable RevisionChunk> chunkFrom, long number) {
+      this.chunkFrom = chunkFrom;
+      chunk = chunkFrom.apply(number);
       position = chunk == null ? 0 : chunk.position(number);
     }
 
@@ -42,7 +43,7 @@ public final class RevisionCursor {
       }
       StoredRevision found = chunk.get(position++);
       if (position == chunk.size()) {
-        chunk = series.chunkFrom(found.number() + 1);
+        chunk = chunkFrom.apply(found.number() + 1);
         position = 0;
       }
       return found.unpacked();

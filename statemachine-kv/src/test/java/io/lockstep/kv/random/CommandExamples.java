@@ -54,6 +54,7 @@ public final class CommandExamples {
     commands.add(new Command.ReportBackup("default", 9, new BackupReport.Saved(7, 1, "a:/b")));
     commands.add(new Command.RetireBackups("default"));
     commands.add(new Command.Compact(0, 1));
+    commands.add(new Command.Compact(0, 0, 1));
     commands.add(new Command.SetLeaderZone("z"));
     commands.add(new Command.ForgetJob(new JobName(Bytes.utf8("job"), true)));
     commands.add(new Command.PauseJob(new JobName(Bytes.utf8("job"), false), 5));
