@@ -35,7 +35,7 @@ final class RevertProblems {
       case Failure.RevertOutOfHistory(_, long oldest, long present) ->
           Problem.of(
                   ProblemCode.COMPACTED,
-                  "the history has only the revisions "
+                  "the history of these keys has only the revisions "
                       + oldest
                       + " to "
                       + present

@@ -126,6 +126,11 @@ public final class StatusCommand extends AdminCommand implements PlainArguments.
     }
     printLeaps(state);
     output().line("History  from revision " + cluster.number("oldest_revision") + reach(cluster));
+    long complete = cluster.number("oldest_complete_revision", 0);
+    if (complete > cluster.number("oldest_revision")) {
+      output()
+          .line("         locks, and counters with a ttl, for certain from revision " + complete);
+    }
     BackupStatus.lines(cluster).forEach(output()::line);
     printClients(cluster);
     printFileLimits(cluster);

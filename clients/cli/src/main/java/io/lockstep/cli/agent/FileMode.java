@@ -11,6 +11,7 @@ record FileMode(int bits) {
   static final FileMode PRIVATE = new FileMode(0600);
 
   private static final String ATTRIBUTE = "unix:mode";
+  private static final int SETGID = 02000;
   private static final int OWNER_ALL = 0700;
   private static final int OTHERS_ALL = 0007;
   private static final int OTHERS_READ = 0044;
@@ -37,11 +38,14 @@ record FileMode(int bits) {
     return ((bits >> 3) & ~bits & OTHERS_ALL) != 0;
   }
 
-  /** Only the owner may write. */
+  /** Only the owner may write. The setgid bit stays, unless the owner is outside the group. */
   void applyToFolder(Path folder) throws IOException {
     int read = bits & OTHERS_READ;
     int enter = read >> 2;
-    new FileMode(OWNER_ALL | read | enter).applyToFile(folder);
+    int wanted = OWNER_ALL | read | enter;
+    if (wanted != of(folder).bits) {
+      Files.setAttribute(folder, ATTRIBUTE, wanted | (allBits(folder) & SETGID));
+    }
   }
 
   private static int allBits(Path path) throws IOException {

@@ -136,8 +136,9 @@ public final class RegisterCommand extends ClusterCommand {
     wasTaken = false;
     try {
       if (present != null) {
+        boolean isTaken = present.isTaken();
         present.close();
-        output().note("deleted '" + key + "'");
+        output().note(isTaken ? "left '" + key + "' to the other client" : "deleted '" + key + "'");
       }
     } catch (LockstepException e) {
       output().warn("'" + key + "' stays until its ttl ends: " + Failures.of(e).getMessage());

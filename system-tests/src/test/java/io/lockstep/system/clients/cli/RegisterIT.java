@@ -46,6 +46,19 @@ class RegisterIT {
   }
 
   @Test
+  void keyThatAnotherClientHasWrittenStaysWithAWarning() throws Exception {
+    String key = "register/taken";
+    String script = "exec lockstep register $1 up --ttl=6s";
+    try (Job job = Job.shell(folder, endpoint, script, key).awaitOutput("registered")) {
+      kv.put(key, "other");
+      job.awaitOutput("another client has written").signal("TERM");
+      job.ok();
+      assertTrue(job.output().contains("to the other client"), job.output());
+      assertEquals("other", kv.get(key).orElseThrow().text());
+    }
+  }
+
+  @Test
   void checkThatHangsHasFailed() throws Exception {
     String key = "register/hangs";
     String options = "--check-failures=1 --check-timeout=1s --check '! test -e hang || cat pipe'";

@@ -137,6 +137,20 @@ class SyncIT {
   }
 
   @Test
+  void foldersInASetgidDirectoryKeepThatBit() throws Exception {
+    kv.put("sync/setgid/sub/a", "1");
+    String script =
+        """
+        mkdir top; chmod 2750 top
+        lockstep kv sync sync/setgid/ --to top/conf --once --mode 640
+        find top/conf -printf '%m,'
+        """;
+    try (Job job = Job.shell(folder, endpoint, script)) {
+      assertTrue(job.ok().endsWith("2750,2750,640,"), job.output());
+    }
+  }
+
+  @Test
   void mountOfTheFolderGetsEachUpdateAndAMountedFileIsRefused() throws Exception {
     Tools.requireRoot();
     String script =
