@@ -15,6 +15,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Asks Linux which user owns a TCP socket, as sock_diag(7) describes. The kernel answers within the
@@ -42,15 +44,16 @@ final class SocketOwners {
   private static final int USER_AT = 80;
   private static final int INODE_AT = 84;
 
+  private final MethodHandle socket;
   private final MethodHandle write;
   private final MethodHandle read;
 
-  /** The netlink socket stays open, so that a lack of file descriptors cannot fail a request. */
-  private final int descriptor;
+  /** Netlink sockets that no thread uses now. They stay open until the process ends. */
+  private final Queue<Integer> idle = new ConcurrentLinkedQueue<>();
 
-  private SocketOwners(int descriptor) {
+  private SocketOwners(MethodHandle socket) {
     FunctionDescriptor transfer = FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
-    this.descriptor = descriptor;
+    this.socket = socket;
     this.write = CLibrary.find("write", transfer).orElseThrow();
     this.read = CLibrary.find("read", transfer).orElseThrow();
   }
@@ -58,16 +61,30 @@ final class SocketOwners {
   /** Empty if this is not Linux, or if it refuses a netlink socket. */
   static Optional<SocketOwners> ofSystem() {
     return CLibrary.find("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT))
-        .map(SocketOwners::open)
-        .filter(descriptor -> descriptor >= 0)
-        .map(SocketOwners::new);
+        .map(SocketOwners::new)
+        .filter(SocketOwners::openSocket);
   }
 
-  private static int open(MethodHandle socket) {
+  private boolean openSocket() {
     try {
-      return (int) socket.invokeExact(AF_NETLINK, DGRAM_NONBLOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+      int descriptor =
+          (int) socket.invokeExact(AF_NETLINK, DGRAM_NONBLOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+      return descriptor >= 0 && idle.add(descriptor);
     } catch (Throwable unexpected) {
       throw new IllegalStateException("cannot call the C library", unexpected);
+    }
+  }
+
+  /** If the process has no free file descriptor, another thread returns a socket at once. */
+  private int takeSocket() {
+    while (true) {
+      Integer descriptor = idle.poll();
+      if (descriptor != null) {
+        return descriptor;
+      }
+      if (!openSocket()) {
+        Thread.onSpinWait();
+      }
     }
   }
 
@@ -114,12 +131,15 @@ final class SocketOwners {
   }
 
   /** Sends the request in {@code message}, and replaces it by the start of the response. */
-  private synchronized boolean ask(MemorySegment message) {
+  private boolean ask(MemorySegment message) {
+    int descriptor = takeSocket();
     try {
       return (long) write.invokeExact(descriptor, message, (long) REQUEST_BYTES) == REQUEST_BYTES
           && (long) read.invokeExact(descriptor, message, message.byteSize()) == RESPONSE_BYTES;
     } catch (Throwable unexpected) {
       throw new IllegalStateException("cannot call the C library", unexpected);
+    } finally {
+      idle.add(descriptor);
     }
   }
 }
