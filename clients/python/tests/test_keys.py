@@ -109,6 +109,8 @@ class KeysTest(NodeTestCase):
         with self.assertRaises(lockstep.LockstepError) as refused:
             self.ls.ids.set(self.name, max=5)
         self.assertEqual("sequence-bound", refused.exception.code)
+        self.ls.ids.set(self.name, next=3, max=5, force=True)
+        self.assertEqual(3, self.ls.ids.next(self.name))
 
     def test_ids_are_unique(self):
         block = self.ls.ids.reserve(self.name, 10)

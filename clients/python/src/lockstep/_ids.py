@@ -71,15 +71,21 @@ class Ids:
         return IdGenerator(self._leases.api, sequence, block_size)
 
     def set(
-        self, sequence: str, *, next: int | None = None, max: int | None = None
+        self, sequence: str, *, next: int | None = None, max: int | None = None, force: bool = False
     ) -> SequenceInfo:
-        """Sets the next id or the maximum of a sequence. Needs the permission `admin`.
+        """Raises the next id, or sets the maximum of a sequence. Needs the permission `admin`.
 
         A sequence that is already past `next` keeps its position, so the call is safe to repeat.
-        Between a restore and the first id, the call lowers the sequence to `next`, unless that is
-        below its `backup_next`. So give only an id above all that are in use.
+
+        With `force`, the call also lowers the sequence. That undoes the leap of a restore, or ends
+        the wait, but goes no lower than the backup's position. The sequence can then repeat ids.
+        So stop its users first, and give an id above all that are in use.
         """
-        body = {name: str(id) for name, id in (("next", next), ("max", max)) if id is not None}
+        body: dict[str, object] = {
+            name: str(id) for name, id in (("next", next), ("max", max)) if id is not None
+        }
+        if force:
+            body["force"] = True
         request = Request("POST", f"/v1/ids/{escape(sequence)}:set", body=body)
         return read_sequence(self._leases.api.call(request).body)
 

@@ -117,7 +117,7 @@ final class IdsCommand implements Callable<Integer> {
             client.ids().generator("blocks", size)::next);
       }
       try (SnowflakeGenerator snowflake =
-          client.ids().snowflake("bench", Instant.now().minus(Duration.ofDays(1)))) {
+          client.ids().snowflake("bench", Instant.parse("2025-01-01T00:00:00Z"))) {
         measureGenerator("a Snowflake generator", snowflake::next);
       }
     }

@@ -271,7 +271,7 @@ final class RouteTable {
     var once = new OnceResource(coordinator, mutations, reads);
     var workerIds = new WorkerIdsResource(coordinator, mutations);
     var fences = new FencesResource(mutations, reads);
-    var ids = new IdsResource(mutations, reads);
+    var ids = new IdsResource(coordinator, mutations, reads);
     add("GET /v1/ids", JSON, list(ObjectKind.SEQUENCE, IdsResource::list));
     add("GET /v1/ids/{name}", JSON, ids::show);
     addBatchable("POST /v1/ids/{name}:next", JSON, ids::next);

@@ -108,10 +108,11 @@ class WatchMarksTest {
         RawHttpClient leader = trio.leader.client();
         assertEquals(200, leader.delete("/v1/cluster/members/" + trio.follower.id).status());
         readUntilSilent(connection, stream);
+        long last = trio.follower.coordinator.view().revision();
         try (RawHttpClient.Connection newConnection = trio.follower.client().connect();
             Stream newStream =
                 new Stream(
-                    newConnection, "/v1/watch/k", new String[] {LINES, "Last-Event-ID: 1000"})) {
+                    newConnection, "/v1/watch/k", new String[] {LINES, "Last-Event-ID: " + last})) {
           assertEquals(200, newStream.head().status());
           newConnection.timeout(5 * PROGRESS_MILLIS);
           assertThrows(

@@ -32,4 +32,9 @@ public record EntryId(long term, long index) {
   public long epoch() {
     return index >>> EPOCH_BITS;
   }
+
+  /** An id that shows this epoch, and is before each of its entries. */
+  public static EntryId startOf(long epoch) {
+    return new EntryId(/* term= */ 1, epoch << EPOCH_BITS);
+  }
 }

@@ -3,7 +3,7 @@ package io.lockstep.raft;
 /**
  * Whether a node that has started knows that its access rules are no older than any that it has
  * enforced before. Until then it must not serve data to clients. {@link #DONE} lasts until the node
- * stops.
+ * stops, except for {@link #REPLACED}.
  */
 public enum RecoveryStatus {
   REPLAYING("this node is still applying the snapshot and the log on its disk"),
@@ -22,6 +22,12 @@ public enum RecoveryStatus {
   MIGRATING(
       "the leader has not yet raised the cluster's data to a level at which this node serves"
           + " clients; 'lockstep status' names each member that prevents it"),
+  /**
+   * The service reports this in place of {@link #DONE} while a successor of the cluster answers.
+   */
+  REPLACED(
+      "a restore or a recovery has replaced the cluster of this node: use the nodes of the new"
+          + " cluster, and stop this node"),
   DONE("this node's users and permissions are no older than before its start");
 
   private final String reason;

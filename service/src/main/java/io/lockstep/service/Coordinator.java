@@ -375,6 +375,9 @@ public final class Coordinator {
   /** Whether this node may serve data after its start. */
   public RecoveryStatus recovery() {
     RecoveryStatus status = parts.raft().recovery();
+    if (status.isDone() && parts.transport().isReplaced()) {
+      return RecoveryStatus.REPLACED;
+    }
     if (status.isDone() && !isMigrated) {
       KvView view = view();
       if (housekeeping.isNew(view)) {

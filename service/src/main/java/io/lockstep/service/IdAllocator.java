@@ -46,7 +46,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * When another node becomes leader, the remaining ids of the block are lost. This is never more
  * than one block, because the leader reserves more ids only when the block has too few for the
- * waiting requests.
+ * waiting requests. The first block has no spare ids, and each later one at most as many as the
+ * leader has allocated before. So a sequence never loses more ids than it has used.
  */
 final class IdAllocator {
   /** How many ids an entry reserves in addition to those already requested, at most. */
@@ -197,7 +198,8 @@ final class IdAllocator {
     long missing = block.missingIds();
     long stampsUntil = block.stampsNeededUntil(stampMin);
     // Near a maximum, a change of the leader must not lose the remaining ids.
-    long spare = Math.min(BLOCK_IDS, parts.views().get().sequence(name).left() / 100);
+    long spareMax = Math.min(BLOCK_IDS, parts.views().get().sequence(name).left() / 100);
+    long spare = Math.min(spareMax, block.used());
     // Stamps that are ahead of the clock must not get further ahead with each leader.
     long stampsAhead =
         Math.max(

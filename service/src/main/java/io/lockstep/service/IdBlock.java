@@ -23,6 +23,9 @@ final class IdBlock {
   private long stampNext;
   private long stampEnd;
 
+  /** How many ids this node has allocated since it began to keep a block of the sequence. */
+  private long used;
+
   /** Whether an entry that extends the block is in flight. */
   boolean reserving;
 
@@ -44,6 +47,10 @@ final class IdBlock {
         && (!take.stamped() || stampEnd - Math.max(stampNext, stampMin) >= take.count());
   }
 
+  long used() {
+    return used;
+  }
+
   /** How many ids the block still has. */
   long left() {
     return end - next;
@@ -53,6 +60,7 @@ final class IdBlock {
   IdsTaken take(TakeIds take, long stampMin) {
     long first = next;
     next += take.count();
+    used += take.count();
     if (!take.stamped()) {
       return new IdsTaken(first, next - 1, 0);
     }

@@ -37,6 +37,11 @@ public final class PeerMessageRouter implements Transport.Receiver {
   }
 
   @Override
+  public boolean hasHadLeader() {
+    return raft.status().leaderChanges() > 0;
+  }
+
+  @Override
   public long epoch() {
     return raft.status().lastLog().epoch();
   }

@@ -53,16 +53,33 @@ class IdAllocatorTest {
     return (IdsTaken) answers.applied().result();
   }
 
-  private IdsTaken first() {
-    Answers answers = request(1);
-    node.commit();
-    confirmReads();
-    return ids(answers);
+  /** Uses 1,000 ids and then one more, so that the leader has a whole block. */
+  private void fillBlock() {
+    for (long count : List.of(1_000, 1)) {
+      request(count);
+      node.commit();
+      confirmReads();
+    }
+  }
+
+  @Test
+  void blockBeginsWithoutSpareIdsAndDoublesWithUse() {
+    List<Long> reserved = new ArrayList<>();
+    for (long id = 1; id <= 3_000; id++) {
+      Answers answers = request(1);
+      if (!node.proposed.isEmpty()) {
+        reserved.add(((ReserveIds) node.proposed.get(0).command()).count());
+        node.commit();
+      }
+      confirmReads();
+      assertEquals(id, ids(answers).first());
+    }
+    assertEquals("[1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1001, 1001]", reserved.toString());
   }
 
   @Test
   void oneEntryReservesIdsForAThousandRequests() {
-    assertEquals(1, first().first());
+    fillBlock();
     List<Answers> all = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       all.add(request(1));
@@ -73,7 +90,7 @@ class IdAllocatorTest {
         "no ids are returned before they are confirmed");
     confirmReads();
     for (int i = 0; i < 1_000; i++) {
-      assertEquals(i + 2, ids(all.get(i)).first());
+      assertEquals(i + 1_002, ids(all.get(i)).first());
     }
     request(1);
     assertInstanceOf(ReserveIds.class, node.proposed.get(0).command(), "the block is used up");
@@ -82,14 +99,14 @@ class IdAllocatorTest {
 
   @Test
   void largeRequestGetsConsecutiveIdsFromTheExtendedBlock() {
-    assertEquals(1, first().first());
+    fillBlock();
     Answers batch = request(5_000);
     Answers next = request(1);
     assertEquals(1, node.proposed.size(), "one reservation at a time");
     node.commit();
     confirmReads();
-    assertEquals(new IdsTaken(2, 5_001, 0), ids(batch), "the rest of the first block is used");
-    assertEquals(5_002, ids(next).first());
+    assertEquals(new IdsTaken(1_002, 6_001, 0), ids(batch), "the rest of the first block is used");
+    assertEquals(6_002, ids(next).first());
   }
 
   @Test
@@ -110,31 +127,31 @@ class IdAllocatorTest {
 
   @Test
   void reservationOfAnotherNodeInvalidatesTheBlock() {
-    first();
+    fillBlock();
     Answers answers = request(1);
     node.applyElsewhere(new ReserveIds(NAME, 500, 77, 0));
     confirmReads();
     assertTrue(answers.all.isEmpty(), "the ids came from an invalid block");
     node.commit();
     confirmReads();
-    assertEquals(1_502, ids(answers).first());
+    assertEquals(2_502, ids(answers).first());
   }
 
   @Test
   void idsOfAnInvalidBlockAreNotReturnedAfterANewReservation() {
-    first();
+    fillBlock();
     Answers early = request(1);
     node.applyElsewhere(new ReserveIds(NAME, 500, 77, 0));
     Answers large = request(5_000);
     node.commit();
     confirmReads();
-    assertTrue(ids(large).first() > 1_501);
+    assertTrue(ids(large).first() > 2_501);
     assertTrue(ids(early).first() > ids(large).last(), "the request gets new ids");
   }
 
   @Test
   void idsAreNotReturnedAfterTheLeaderStepsDown() {
-    first();
+    fillBlock();
     Answers answers = request(1);
     node.leader = OTHER;
     confirmReads();
@@ -148,7 +165,7 @@ class IdAllocatorTest {
 
   @Test
   void requestIsNotAppliedIfTheReadRoundFails() {
-    first();
+    fillBlock();
     Answers answers = request(1);
     node.reads.get(0).failed(new Outcome.NotLeader(null));
     node.leader = null;
@@ -175,21 +192,21 @@ class IdAllocatorTest {
 
   @Test
   void requestWithAKeyIsStoredInTheLogAndNeedsNoReadRound() {
-    first();
+    fillBlock();
     Answers answers = node.submitKeyed(new TakeIds(NAME, 3, false), "k");
     node.time.advance(0);
-    assertEquals(new IdsTaken(2, 4, 0), idsIn(node.proposed.get(0).command()));
+    assertEquals(new IdsTaken(1_002, 1_004, 0), idsIn(node.proposed.get(0).command()));
     assertTrue(answers.all.isEmpty());
     node.commit();
-    assertEquals(new IdsTaken(2, 4, 0), ids(answers), "without a read round");
+    assertEquals(new IdsTaken(1_002, 1_004, 0), ids(answers), "without a read round");
     Answers again = node.submitKeyed(new TakeIds(NAME, 3, false), "k");
     node.time.advance(0);
     node.commit();
-    assertEquals(new IdsTaken(2, 4, 0), ids(again));
+    assertEquals(new IdsTaken(1_002, 1_004, 0), ids(again));
     assertTrue(again.applied().replayed());
     Answers next = request(1);
     confirmReads();
-    assertEquals(8, ids(next).first(), "the ids allocated for the retry are not used");
+    assertEquals(1_008, ids(next).first(), "the ids allocated for the retry are not used");
   }
 
   private static IdsTaken idsIn(Command command) {
@@ -206,6 +223,7 @@ class IdAllocatorTest {
     assertEquals(1_000_000L << 16, ids(one).stampFirst());
     node.wallMillis = 5;
     Answers back = request(new TakeIds(NAME, 1, true));
+    node.commit();
     confirmReads();
     assertEquals((1_000_000L << 16) + 2, ids(back).stampFirst(), "the clock was set back");
     node.wallMillis = 1_010_000;
@@ -229,21 +247,21 @@ class IdAllocatorTest {
 
   @Test
   void forwardedRequestGetsIds() {
-    first();
+    fillBlock();
     Request request = new Request("t", null, new TakeIds(NAME, 7, false));
     node.arrive(
         OTHER, new ServiceMessage.Forward(3, 9, RequestPriority.IDS, RequestCodec.encode(request)));
     assertTrue(node.sent.isEmpty());
     confirmReads();
     ServiceMessage.Answered back = (ServiceMessage.Answered) node.sent.get(0).message();
-    assertEquals(new IdsTaken(2, 8, 0), back.applied().result());
+    assertEquals(new IdsTaken(1_002, 1_008, 0), back.applied().result());
     assertEquals(SELF, node.coordinator.self());
     assertEquals(0, node.coordinator.openRequests().outstanding());
   }
 
   @Test
   void forwardedRequestIsRefusedIfTheReadRoundHasNoAnswer() {
-    first();
+    fillBlock();
     Request request = new Request("t", null, new TakeIds(NAME, 7, false));
     node.arrive(
         OTHER, new ServiceMessage.Forward(3, 9, RequestPriority.IDS, RequestCodec.encode(request)));

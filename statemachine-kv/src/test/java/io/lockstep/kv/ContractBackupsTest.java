@@ -5,9 +5,20 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AccessChange.AddToken;
+import io.lockstep.kv.command.AccessChange.PutRole;
+import io.lockstep.kv.command.AccessChange.PutUser;
+import io.lockstep.kv.command.AccessChange.RemoveRole;
+import io.lockstep.kv.command.AccessChange.RemoveToken;
+import io.lockstep.kv.command.AccessChange.RemoveUser;
+import io.lockstep.kv.command.AccessChange.SetMode;
+import io.lockstep.kv.command.AccessToken;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.BackupLimits;
 import io.lockstep.kv.command.BackupReport;
 import io.lockstep.kv.command.Command;
@@ -17,14 +28,19 @@ import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limit;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.BackupPeriod;
 import io.lockstep.kv.command.Result.BackupPeriod.Status;
+import io.lockstep.kv.command.Role;
 import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.BackupSchedule.Moment;
 import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.kv.snapshot.KvSnapshot;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -162,8 +178,7 @@ class ContractBackupsTest {
     TestMachine restored = cluster.restored(0);
     restored.leaderWallMillis = NOON + 1;
     assertEquals(
-        new BackupSchedule(HOUR, schedule().since(), null, null, null),
-        restored.view().backups().get("default"));
+        BackupSchedule.unused(HOUR, schedule().since()), restored.view().backups().get("default"));
     assertEquals(Status.CLAIMED, restored.apply(BackupPeriod.class, CLAIM).status());
   }
 
@@ -195,5 +210,76 @@ class ContractBackupsTest {
       assertEquals(schedule(), read.backups().get("default"));
     }
     assertTrue(completed.size() > 30, "completed periods: " + completed.size());
+  }
+
+  private BackupPeriod claimAfterRevocation() {
+    return cluster.apply(BackupPeriod.class, new ClaimBackup("default", HOUR, TTL, true));
+  }
+
+  private void assertMakesABackupDue(boolean expected, AccessChange change) {
+    cluster.administer(change);
+    pass(10_000);
+    assertEquals(Status.DONE, claim().status(), "the period keeps its backup");
+    BackupPeriod further = claimAfterRevocation();
+    assertEquals(expected ? Status.CLAIMED : Status.DONE, further.status(), change::toString);
+    save(further);
+  }
+
+  @Test
+  void onlyAChangeThatTakesRightsAwayMakesABackupDue() {
+    save(claim());
+    Permission read = new Permission(ObjectKind.KEY, Permission.ALL_NAMES, true, false, false);
+    Bytes hash = b("h".repeat(AccessToken.HASH_BYTES));
+    assertMakesABackupDue(false, new PutRole(new Role("r", List.of())));
+    assertMakesABackupDue(false, new PutRole(new Role("r", List.of(read))));
+    assertMakesABackupDue(false, new PutUser("u", List.of(), null));
+    assertMakesABackupDue(false, new PutUser("u", List.of("r"), b("first password")));
+    assertMakesABackupDue(false, new AddToken("u", "t", "", hash, List.of(), 0));
+    assertMakesABackupDue(false, new SetMode(AuthMode.OBSERVE));
+    assertMakesABackupDue(true, new RemoveToken("u", "t"));
+    assertMakesABackupDue(true, new PutUser("u", List.of("r"), b("second password")));
+    assertMakesABackupDue(true, new PutUser("u", List.of(), null));
+    assertMakesABackupDue(true, new PutRole(new Role("r", List.of())));
+    assertMakesABackupDue(true, new RemoveRole("r"));
+    assertMakesABackupDue(true, new RemoveUser("u"));
+    cluster.administer(new SetMode(AuthMode.ENFORCE));
+    assertNotNull(schedule().revocations());
+  }
+
+  private void revoke() {
+    cluster.administer(new PutUser("u", List.of(), null));
+    cluster.administer(new RemoveUser("u"));
+  }
+
+  @Test
+  void endlessBurstOfRevocationsGetsItsBackupAfterFiveMinutes() {
+    save(claim());
+    for (int seconds = 0; seconds < 300; seconds += 5) {
+      revoke();
+      assertEquals(Status.RUNNING, claimAfterRevocation().status());
+      pass(5_000);
+    }
+    assertEquals(
+        schedule(), Chunks.restored(Chunks.of(cluster.machine)).view().backups().get("default"));
+    assertEquals(Status.CLAIMED, claimAfterRevocation().status());
+  }
+
+  @Test
+  void revocationDuringABackupNeedsAnotherOne() {
+    BackupPeriod claim = claim();
+    revoke();
+    save(claim);
+    pass(10_000);
+    assertEquals(Status.CLAIMED, claimAfterRevocation().status());
+  }
+
+  @Test
+  void repeatedUploadOfAnEarlierFileDoesNotCoverARevocation() {
+    BackupPeriod first = claim();
+    report(first, new BackupReport.Failed("the upload failed", false));
+    revoke();
+    pass(10_000);
+    report(claim(), new BackupReport.Saved(7, first.timeMillis(), "host:/backups"));
+    assertEquals(Status.CLAIMED, claimAfterRevocation().status());
   }
 }

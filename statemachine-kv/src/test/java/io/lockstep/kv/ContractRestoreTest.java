@@ -135,7 +135,7 @@ class ContractRestoreTest {
     take(oldCluster, "order");
     TestMachine first = oldCluster.restoredAt(NOW, 0);
     first.apply(put("a", "x"));
-    long knownId = first.apply(IdsTaken.class, new TakeIds(b("order"), 256_000, false)).last();
+    long knownId = first.apply(IdsTaken.class, new TakeIds(b("order"), 1_000, false)).last();
     long newId = take(first, "new");
     TestMachine second = oldCluster.restoredAt(NOW + 1, 0);
     assertTrue(second.revision() > first.revision());
@@ -212,8 +212,8 @@ class ContractRestoreTest {
     IdsTaken outdated =
         cluster.apply(
             IdsTaken.class, new TakeIds(b("order"), 1, false, block.since(), block.first(), 0));
-    assertEquals(NOW * 256_000, outdated.first(), "a block of the old cluster is invalid");
-    assertEquals(NOW * 256_000, take(cluster, "other"));
+    assertEquals(NOW * 1_000, outdated.first(), "a block of the old cluster is invalid");
+    assertEquals(NOW * 1_000, take(cluster, "other"));
   }
 
   @Test

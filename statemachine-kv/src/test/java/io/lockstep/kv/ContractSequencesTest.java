@@ -3,7 +3,6 @@ package io.lockstep.kv;
 import static io.lockstep.kv.TestMachine.b;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.ReserveIds;
@@ -19,6 +18,7 @@ import io.lockstep.kv.command.Result.IdsReserved;
 import io.lockstep.kv.command.Result.IdsTaken;
 import io.lockstep.kv.command.Result.SequenceSet;
 import io.lockstep.kv.primitive.SequenceCounts;
+import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.raft.bytes.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +33,10 @@ class ContractSequencesTest {
 
   private Result setNext(long next) {
     return cluster.apply(new SetSequence(ORDERS, next, 0));
+  }
+
+  private long force(long next, long max) {
+    return cluster.apply(SequenceSet.class, new SetSequence(ORDERS, next, max, true)).next();
   }
 
   private Result setMax(long max) {
@@ -89,8 +93,9 @@ class ContractSequencesTest {
     assertEquals(new SequenceCounts(0, 1, 0), cluster.view().sequenceCounts());
     assertEquals(new SequenceWaiting(7, INT_MAX), request(1));
     assertEquals(new SequenceWaiting(7, INT_MAX), cluster.apply(new ReserveIds(ORDERS, 0, 1, 9)));
-    assertEquals(new SequenceBound(Kind.NEXT_BELOW_BACKUP, 7), setNext(6));
-    setNext(40);
+    assertFalse(((SequenceSet) setNext(40)).changed(), "only force ends the wait");
+    assertEquals(7, force(6, 0));
+    assertEquals(40, force(40, 0));
     assertEquals(new SequenceCounts(0, 0, 0), cluster.view().sequenceCounts());
     setNext(7);
     assertEquals(40, take());
@@ -103,20 +108,53 @@ class ContractSequencesTest {
     cluster.apply(new RaiseLevel(level));
     request(6);
     cluster = cluster.restored(0);
-    cluster.apply(new RaiseLevel(Level.TENTH));
-    assertFalse(((SequenceSet) setNext(6)).changed(), "the backup has returned that id");
+    cluster.apply(new RaiseLevel(Level.ELEVENTH));
+    assertFalse(((SequenceSet) setNext(7)).changed());
     assertEquals(new SequenceCounts(1, 0, 0), cluster.view().sequenceCounts());
-    setNext(7);
-    assertEquals(7, take());
+    force(6, 0);
+    assertEquals(7, take(), "the backup has returned the id 6");
   }
 
   @Test
-  void leapStaysOnceAnIdIsReserved() {
+  void forceUndoesAUsedLeapAndEndsItsBlocks() {
     request(6);
     cluster = cluster.restored(0);
-    IdsReserved block = cluster.apply(IdsReserved.class, new ReserveIds(ORDERS, 1, -1, 0));
-    setNext(7);
-    assertTrue(take() > block.first());
+    IdsReserved block = cluster.apply(IdsReserved.class, new ReserveIds(ORDERS, 9, 1, 0));
+    assertEquals(7, Chunks.restored(Chunks.of(cluster.machine)).view().sequence(ORDERS).floor());
+    assertEquals(7, force(3, INT_MAX));
+    assertEquals(7, force(3, INT_MAX), "a repetition has the same result");
+    TakeIds ofBlock = new TakeIds(ORDERS, 1, false, block.since(), block.first(), 0);
+    assertEquals(7, cluster.apply(IdsTaken.class, ofBlock).first());
+  }
+
+  @Test
+  void forceWithASmallerMaximumUndoesAMistakeThatTheBackupHas() {
+    setNext(80_000_000_001L);
+    cluster = cluster.restored(0);
+    assertEquals(80_000_000_001L, force(80_001, 0));
+    assertEquals(80_001, force(80_001, INT_MAX));
+  }
+
+  @Test
+  void forceKeepsASequenceExhaustedThatTheBackupShowsSo() {
+    setMax(10);
+    request(10);
+    cluster = cluster.restored(0);
+    force(5, 0);
+    assertEquals(new IdsExhausted(), request(1));
+  }
+
+  @Test
+  void leapStaysBelowTwoToThe53UnlessTheSequenceIsAbove() {
+    long now = 1_800_000_000_000L;
+    long leapOfTenthRelease = now * 256_000;
+    TestMachine small = cluster.restoredAt(now, 0);
+    assertEquals(now * 1_000, small.view().sequence(ORDERS).next());
+
+    cluster.leaderWallMillis = now;
+    setNext(leapOfTenthRelease);
+    cluster = cluster.restoredAt(now + 1, 0);
+    assertEquals(leapOfTenthRelease + 256_000, take());
   }
 
   @Test
@@ -124,7 +162,7 @@ class ContractSequencesTest {
     cluster = cluster.restored(0);
     setMax(INT_MAX);
     assertEquals(new SequenceWaiting(1, INT_MAX), request(1));
-    setNext(1);
+    force(1, 0);
     assertEquals(1, take());
   }
 }

@@ -10,12 +10,14 @@ import io.lockstep.kv.command.Command.LeaseRevoke;
 import io.lockstep.kv.command.Command.LeaseWorkerId;
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Failure.LayoutDiffers;
 import io.lockstep.kv.command.Failure.LeaseEnded;
 import io.lockstep.kv.command.Failure.NameInUse;
 import io.lockstep.kv.command.Failure.NameNotFound;
 import io.lockstep.kv.command.Failure.PoolExhausted;
 import io.lockstep.kv.command.Failure.SizeDiffers;
 import io.lockstep.kv.command.Failure.TtlOutOfRange;
+import io.lockstep.kv.command.IdLayout;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.RenewalResult.Alive;
 import io.lockstep.kv.command.Result.Done;
@@ -274,5 +276,38 @@ class ContractWorkerIdsTest {
         0,
         cluster.apply(WorkerLeased.class, request(10, 1)).number(),
         "a new pool starts with number 0");
+  }
+
+  @Test
+  void poolKeepsItsFirstLayoutAlsoInASnapshotAndARestore() {
+    cluster.apply(new RaiseLevel(Level.ELEVENTH));
+    IdLayout first = new IdLayout(/* epochMillis= */ 0, /* counterBits= */ 12);
+    IdLayout other = new IdLayout(/* epochMillis= */ 1, /* counterBits= */ 12);
+    cluster.apply(WorkerLeased.class, request(4, 0));
+    cluster.apply(WorkerLeased.class, request(first));
+    cluster.apply(WorkerLeased.class, request(first));
+    cluster.apply(WorkerLeased.class, request(4, 0));
+    assertEquals(new LayoutDiffers(first), cluster.apply(request(other)));
+    assertEquals(new LayoutDiffers(first), cluster.restored(0).apply(request(other)));
+  }
+
+  private LeaseWorkerId request(IdLayout layout) {
+    return new LeaseWorkerId(b("snowflake"), 4, TTL, ++lastNonce, 0, layout);
+  }
+
+  @Test
+  void holderWithALongTtlSharesNoTimeWithItsSuccessorAfterARestore() {
+    cluster.apply(new RaiseLevel(Level.ELEVENTH));
+    cluster.leaderWallMillis = RESTORE - 1;
+    cluster.apply(TestMachine.put("a", "x"));
+    TestMachine restored = cluster.restoredAt(RESTORE, 0);
+    LeaseWorkerId request = new LeaseWorkerId(b("snowflake"), 1, HOUR, 1, 0);
+
+    WorkerLeased old = cluster.apply(WorkerLeased.class, request);
+    WorkerLeased next = restored.apply(WorkerLeased.class, request);
+
+    assertEquals(RESTORE - 1 + 30_000, old.maxTimestampMillis());
+    assertEquals(old.number(), next.number());
+    assertTrue(next.minTimestampMillis() >= old.maxTimestampMillis());
   }
 }

@@ -107,7 +107,7 @@ final class RandomRun {
       generator.withUndoInSteps();
     }
     if (lastLevel == Level.NEWEST) {
-      generator.withTenthLevel();
+      generator.withEleventhLevel();
     }
     this.resultCounts = resultCounts;
     members = new MemberGenerator(new SplittableRandom(seed));

@@ -180,6 +180,7 @@ class ReleasedBytesTest {
             "Forbidden",
             "GrantForgotten",
             "KeysChanged",
+            "LayoutDiffers",
             "LevelTooLow",
             "NoLeaseToKeep",
             "QuotaNotFound",

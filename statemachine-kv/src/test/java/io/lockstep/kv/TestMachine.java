@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
+import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AcquireRequests;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -28,6 +29,7 @@ import io.lockstep.kv.command.LeaseSource.OwnLease;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.LockGuard;
+import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Renewal.OfLease;
 import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.Request;
@@ -160,6 +162,14 @@ public final class TestMachine {
   public AppliedResult submit(Command command) {
     Request request = new Request("anonymous", null, command, leaderWallMillis);
     return entry(EntryKind.COMMAND, RequestCodec.encode(request));
+  }
+
+  /** Applies a change of users or roles that must succeed. */
+  public void administer(AccessChange change) {
+    Command command = new Command.ChangeAccess(0, change);
+    Request request = new Request(Principal.ADMINISTRATOR.text(), null, command, leaderWallMillis);
+    AppliedResult applied = entry(EntryKind.COMMAND, RequestCodec.encode(request));
+    assertInstanceOf(Result.AccessChanged.class, applied.result());
   }
 
   /** Submits a request with an idempotency key. The fingerprint comes from the command's text. */

@@ -45,28 +45,37 @@ public interface Ids {
   }
 
   /**
-   * Leases a worker number, and returns a generator that makes ids with it. Ids are unique among
-   * the generators of a pool, which must all have the same layout.
+   * Returns a generator that makes ids with a leased worker number. It sends no request until its
+   * first id. Ids are unique among the generators of a pool, which refuses a second layout.
    *
-   * @param ttl of the lease, at most 30 s, so that a restore knows how far the limits reach
-   * @throws LockstepException with the code {@code pool-exhausted} if no number is free
+   * @param ttl of the lease, at most 30 s
    */
   SnowflakeGenerator snowflake(String pool, SnowflakeLayout layout, Duration ttl);
 
   /**
    * Raises a sequence, so that no later id is below {@code next}. A sequence that is already past
-   * it keeps its position, so the call is safe to repeat. It needs the permission {@code admin}.
-   *
-   * <p>Between a restore and the first id, the call lowers the sequence to {@code next}, unless
-   * that is below {@link SequenceInfo#backupNext}. So give only an id above all that are in use.
+   * it keeps its position, so the call is safe to repeat. It needs the permission {@code admin}. It
+   * neither undoes the leap of a restore nor ends the wait: see {@link #force(String, long)}.
    *
    * @throws LockstepException with the code {@code sequence-bound} if {@code next} is above the
-   *     maximum, or too low for a waiting sequence
+   *     maximum
    */
   SequenceInfo set(String sequence, long next);
 
   /** Does {@link #set(String, long)} and {@link #setMax} in one step. */
   SequenceInfo set(String sequence, long next, long max);
+
+  /**
+   * Moves a sequence to {@code next}, also downwards. That undoes the leap of a restore, or ends
+   * the wait. After a restore, the sequence goes no lower than its position in the backup.
+   *
+   * <p>The sequence then repeats each id from {@code next} on that it has returned before. So stop
+   * its users first, give an id above all that are in use, and keep the call out of start-up code.
+   */
+  SequenceInfo force(String sequence, long next);
+
+  /** Does {@link #force(String, long)} and {@link #setMax} in one step. */
+  SequenceInfo force(String sequence, long next, long max);
 
   /**
    * Sets the greatest id. After that id, {@link #next} throws with the code {@code ids-exhausted}.

@@ -17,11 +17,11 @@ public record SequenceInfo(
     Bytes name, long reservedBelow, OptionalLong max, State state, OptionalLong backupNext) {
   /** A sequence is {@code ACTIVE}, except between a restore or recovery and its next use. */
   public enum State {
-    /** The next id can only rise. */
+    /** The sequence returns ids, and no leap is pending. */
     ACTIVE,
-    /** The sequence continues far above its old ids, unless {@link Ids#set} undoes that. */
+    /** The sequence continues far above its old ids, unless {@link Ids#force} undoes that. */
     LEAPED,
-    /** The leap would pass the maximum, so the sequence refuses ids until {@link Ids#set}. */
+    /** The leap would pass the maximum, so the sequence refuses ids until {@link Ids#force}. */
     WAITING
   }
 }

@@ -9,12 +9,14 @@ package io.lockstep.client;
  */
 public interface SnowflakeGenerator extends AutoCloseable {
   /**
-   * Returns a new id. It is greater than the earlier ones with the same worker number. If the lease
-   * was lost, this call leases a new number first. It waits if a millisecond has no ids left.
+   * Returns a new id. It is greater than the earlier ones with the same worker number. The first
+   * call leases a number, and so does a call after the loss of the lease. It waits if a millisecond
+   * has no ids left.
    *
    * @throws LockstepException with the code {@code grant-in-doubt} while renewals fail, {@code
-   *     pool-exhausted} if no number is usable within the client's timeout, or {@code
-   *     ids-exhausted} if the layout cannot hold the time. A later call can succeed
+   *     pool-exhausted} if no number is usable within the client's timeout, {@code limit-differs}
+   *     if the pool has another layout, or {@code ids-exhausted} if the layout cannot hold the
+   *     time. It also throws if the cluster is unreachable. A later call can succeed
    */
   long next();
 

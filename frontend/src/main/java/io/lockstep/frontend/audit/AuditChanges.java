@@ -106,6 +106,9 @@ public final class AuditChanges {
     if (set.max() > 0) {
       json.field("max", Long.toString(set.max()));
     }
+    if (set.force()) {
+      json.field("force", true);
+    }
     json.end();
   }
 

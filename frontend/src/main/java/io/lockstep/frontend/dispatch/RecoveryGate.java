@@ -31,7 +31,7 @@ public final class RecoveryGate {
 
   private static final long POLL_MILLIS = 10;
 
-  /** These tell an operator why a migration waits. The node has its permissions by then. */
+  /** These tell an operator why a migration waits, or to which cluster a node belongs. */
   private static final Set<String> STATUS_PATHS = Set.of("/v1/cluster", "/v1/diagnostics");
 
   private final HttpLoop loop;
@@ -70,7 +70,9 @@ public final class RecoveryGate {
   }
 
   private boolean blocks(Exchange exchange, RecoveryStatus status) {
-    if (status == RecoveryStatus.MIGRATING && STATUS_PATHS.contains(exchange.target().path())) {
+    boolean hasPermissions =
+        status == RecoveryStatus.MIGRATING || status == RecoveryStatus.REPLACED;
+    if (hasPermissions && STATUS_PATHS.contains(exchange.target().path())) {
       return false;
     }
     boolean lacksState =

@@ -1,6 +1,7 @@
 package io.lockstep.frontend.request;
 
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.IdLayout;
 import java.time.Instant;
 
 /** The problems of sequences, fences, worker ids, latches and once-per-period work. */
@@ -16,13 +17,12 @@ final class IdProblems {
               ProblemCode.IDS_EXHAUSTED,
               "the sequence has too few ids left: request fewer, or raise its maximum with"
                   + " 'lockstep id set'");
-      case Failure.SequenceWaiting(long backupNext, long max) ->
+      case Failure.SequenceWaiting(long _, long max) ->
           Problem.of(
               ProblemCode.SEQUENCE_WAITING,
               ("after a restore, this sequence cannot leap within its maximum %s: run 'lockstep id"
-                      + " set NAME --next ID' with the next unused id of your database, at least"
-                      + " %s")
-                  .formatted(max, backupNext));
+                      + " set NAME --next ID --force' with the next unused id of your database")
+                  .formatted(max));
       case Failure.SequenceBound beyond ->
           Problem.of(ProblemCode.SEQUENCE_BOUND, adviceFor(beyond).formatted(beyond.bound()));
       case Failure.SizeDiffers(long given, long stored) ->
@@ -33,6 +33,12 @@ final class IdProblems {
                       + ", or use another name")
               .with("given", given)
               .with("current", stored);
+      case Failure.LayoutDiffers(IdLayout stored) ->
+          Problem.of(
+              ProblemCode.LIMIT_DIFFERS,
+              ("the ids of this pool have the epoch %s and %s bits for the counter, and another"
+                      + " layout would repeat them: use that epoch and that layout")
+                  .formatted(Instant.ofEpochMilli(stored.epochMillis()), stored.counterBits()));
       case Failure.PoolExhausted(long limit, long retryAfter) ->
           Problem.of(
                   ProblemCode.POOL_EXHAUSTED,
@@ -70,7 +76,9 @@ final class IdProblems {
       case NEXT_ABOVE_MAX -> "the next id is above the maximum %s: give a greater maximum with it";
       case NEXT_BELOW_BACKUP ->
           "the backup has reserved greater ids: give a next id of at least %s";
-      case MAX_BELOW_RESERVED -> "greater ids are already reserved: give a maximum of at least %s";
+      case MAX_BELOW_RESERVED ->
+          "greater ids are already reserved: give a maximum of at least %s, or lower the sequence"
+              + " in the same command with --next and --force";
     };
   }
 

@@ -153,17 +153,17 @@ public enum ProblemCode {
       409,
       "Sequence waiting",
       "After a restore, the sequence cannot leap within its maximum. It gives no ids until an"
-          + " administrator sets its next id."),
+          + " administrator forces its next id."),
   SEQUENCE_BOUND(
       409,
       "Sequence bound",
-      "The next id is above the maximum or below the backup's, or the maximum is below a reserved"
-          + " id. The sequence is unchanged."),
+      "The next id is above the maximum, or the maximum is below a reserved id. The sequence is"
+          + " unchanged."),
   LIMIT_DIFFERS(
       409,
       "Limit differs",
-      "This latch or pool was created with a different size, which cannot change: send that size,"
-          + " or use another name."),
+      "This latch or pool was created with a different size or layout, which cannot change: send"
+          + " the stored one, or use another name."),
   NAME_IN_USE(
       409,
       "Name in use",
@@ -234,7 +234,10 @@ public enum ProblemCode {
   TICKET_ENDED(410, "Ticket ended", "The request left the queue, or its grant has ended."),
   COMPACTED(410, "Compacted", "The requested revision is no longer stored."),
   CLUSTER_MISMATCH(
-      410, "Cluster mismatch", "The request demands another cluster or epoch than this one."),
+      410,
+      "Cluster mismatch",
+      "The request demands another cluster or epoch, or continues after a revision that this"
+          + " cluster has not reached."),
   REVISION_MISMATCH(412, "Revision mismatch", "The key is not at the revision in the condition."),
   KEY_EXISTS(412, "Key exists", "The condition requires that the key does not exist."),
   KEY_MISSING(412, "Key missing", "The condition requires that the key exists."),

@@ -1,6 +1,7 @@
 package io.lockstep.frontend.request;
 
 import io.lockstep.raft.RecoveryStatus;
+import java.util.Set;
 
 /**
  * The refusals of a node that lacks a part of its state for now. Clients of every protocol try
@@ -11,6 +12,9 @@ public final class RecoveryProblem {
       ": retry, use another node, or use admin.sock in its data directory";
 
   private static final String RETRY = ": retry, or use another node. This node's log has the cause";
+
+  private static final Set<RecoveryStatus> WITH_OWN_ADVICE =
+      Set.of(RecoveryStatus.MIGRATING, RecoveryStatus.SETTING_UP, RecoveryStatus.REPLACED);
 
   /** Says what a node does while {@code KvView.isUnloaded}. */
   public static final String LOADING = "this node is loading a snapshot";
@@ -28,7 +32,7 @@ public final class RecoveryProblem {
 
   /** The refusal of a node that has not recovered its permissions, or migrated its data, yet. */
   public static Problem of(RecoveryStatus status) {
-    if (status == RecoveryStatus.MIGRATING || status == RecoveryStatus.SETTING_UP) {
+    if (WITH_OWN_ADVICE.contains(status)) {
       return Problem.of(ProblemCode.NO_LEADER, status.reason()).retryAfter(Problems.jittered());
     }
     String needsLeader = status == RecoveryStatus.REPLAYING ? "" : Problems.IF_NO_MAJORITY;
@@ -52,7 +56,6 @@ public final class RecoveryProblem {
         || problem.detail().endsWith(RETRY)
         || problem.detail().startsWith(LOADING)
         || problem.detail().startsWith(BEHIND)
-        || problem.detail().equals(RecoveryStatus.MIGRATING.reason())
-        || problem.detail().equals(RecoveryStatus.SETTING_UP.reason());
+        || WITH_OWN_ADVICE.stream().map(RecoveryStatus::reason).anyMatch(problem.detail()::equals);
   }
 }

@@ -2,6 +2,7 @@ package io.lockstep.frontend.resource;
 
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.raft.node.Timing;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -34,17 +35,30 @@ public final class LeaseFields {
   /** Writes {@code ttl_ms}, {@code expires_in_ms} and {@code renew_after_ms}. */
   public static JsonWriter write(
       Exchange exchange, JsonWriter json, long ttlMillis, long expiresInMillis) {
+    return write(exchange, json, ttlMillis, expiresInMillis, /* maxTimestampMillis= */ 0);
+  }
+
+  /**
+   * Also writes {@code max_timestamp_ms}. The holder must then renew before it reaches that limit.
+   *
+   * @param maxTimestampMillis 0 if the lease has no worker id
+   */
+  public static JsonWriter write(
+      Exchange exchange,
+      JsonWriter json,
+      long ttlMillis,
+      long expiresInMillis,
+      long maxTimestampMillis) {
+    long usableMillis = expiresInMillis;
+    if (maxTimestampMillis > 0) {
+      json.field("max_timestamp_ms", maxTimestampMillis);
+      long beyondLimit = Math.max(0, ttlMillis - WorkerPool.LIMIT_AHEAD_MILLIS_MAX);
+      usableMillis = Math.max(0, expiresInMillis - beyondLimit);
+    }
     int spread = ThreadLocalRandom.current().nextInt(SHARE_SPREAD);
     return json.field("ttl_ms", ttlMillis)
         .field("expires_in_ms", expiresInMillis)
-        .field("renew_after_ms", renewAfter(expiresInMillis, exchange.commitMillis(), spread));
-  }
-
-  /** Writes {@code max_timestamp_ms}, unless it is 0: the lease has no worker id with a limit. */
-  public static void writeMaxTimestamp(JsonWriter json, long maxTimestampMillis) {
-    if (maxTimestampMillis > 0) {
-      json.field("max_timestamp_ms", maxTimestampMillis);
-    }
+        .field("renew_after_ms", renewAfter(usableMillis, exchange.commitMillis(), spread));
   }
 
   /**

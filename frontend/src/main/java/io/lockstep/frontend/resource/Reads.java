@@ -96,6 +96,31 @@ public final class Reads {
     readChecked(exchange, wanted, 0, reading);
   }
 
+  /**
+   * Runs {@code then} if the cluster has reached the revision after which a watch or poll begins.
+   * Otherwise that revision is from another cluster, and the client would miss all changes up to
+   * it. This node may only be behind, so a linearizable read decides.
+   */
+  public void whenReached(Exchange exchange, long revision, Runnable then) {
+    if (revision <= coordinator.view().revision()) {
+      then.run();
+      return;
+    }
+    readPublic(
+        exchange,
+        new Consistency.Linearizable(),
+        (_, view) -> {
+          if (revision > view.revision()) {
+            throw new ProblemException(
+                ProblemCode.CLUSTER_MISMATCH,
+                ("the request continues after revision %s, but this cluster is only at %s, so it"
+                        + " was probably recreated: discard your revision and read the state again")
+                    .formatted(revision, view.revision()));
+          }
+          then.run();
+        });
+  }
+
   private void readChecked(
       Exchange exchange, Consistency wanted, long atRevision, Reading reading) {
     if (!coordinator.mayServe()) {

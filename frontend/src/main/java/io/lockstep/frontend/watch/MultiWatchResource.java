@@ -72,16 +72,17 @@ public final class MultiWatchResource {
     List<Requested> requests = parse(JsonBody.parse(body));
     exchange.serverContext().requestMemory().moveToWatches(exchange);
     List<Need> needs = requests.stream().map(request -> Needs.of(request.selection())).toList();
+    long latest = requests.stream().mapToLong(Requested::from).max().orElseThrow() - 1;
     if (requests.stream().allMatch(request -> request.from() > 0)) {
-      whenAllowed(
-          exchange, needs.iterator(), () -> open(exchange, format, coordinator.view(), requests));
+      Runnable open = () -> open(exchange, format, coordinator.view(), requests);
+      whenAllowed(exchange, needs.iterator(), () -> reads.whenReached(exchange, latest, open));
     } else {
       reads.readOwn(
           exchange,
           new Consistency.Linearizable(),
           (x, view) -> {
             needs.forEach(need -> x.access().require(view, new AccessCheck.ForNeed(need)));
-            open(x, format, view, requests);
+            reads.whenReached(x, latest, () -> open(x, format, view, requests));
           });
     }
   }

@@ -75,9 +75,10 @@ public final class WatchResource {
     WatchFormat format = formatOf(exchange).withPrevious(previous);
     long after = after(exchange, from);
     if (after != NOW) {
+      Runnable resume = () -> resume(exchange, format, selection, after);
       exchange
           .access()
-          .whenAllowed(Needs.of(selection), () -> resume(exchange, format, selection, after));
+          .whenAllowed(Needs.of(selection), () -> reads.whenReached(exchange, after, resume));
     } else {
       reads.current(
           exchange, Needs.of(selection), (x, view) -> begin(x, view, format, selection, initial));

@@ -71,6 +71,9 @@ public final class BackupSchedulesResource {
     if (last != null) {
       json.field("place", last.place());
     }
+    if (schedule.revocations() != null) {
+      json.field("lacks_revocation", true);
+    }
     exchange.answer(200, view.revision(), json.end());
   }
 
@@ -129,7 +132,8 @@ public final class BackupSchedulesResource {
     return new Command.ClaimBackup(
         name,
         duration(json, "every", 0, BackupLimits.EVERY_MILLIS_MAX),
-        duration(json, "ttl", TimeToLive.TTL_MILLIS_DEFAULT, BackupLimits.TTL_MILLIS_MAX));
+        duration(json, "ttl", TimeToLive.TTL_MILLIS_DEFAULT, BackupLimits.TTL_MILLIS_MAX),
+        json.bool("after_revocation", false));
   }
 
   private static BackupReport reportOf(JsonBody json) {

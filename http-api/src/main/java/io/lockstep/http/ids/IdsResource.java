@@ -12,21 +12,26 @@ import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.frontend.resource.Reads;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.http.locks.ListPage;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
 
 /** Allocates the ids of a sequence, and reads and sets its state. Ids are decimal strings. */
 public final class IdsResource {
+  private final Coordinator coordinator;
   private final Mutations mutations;
   private final Reads reads;
 
-  public IdsResource(Mutations mutations, Reads reads) {
+  public IdsResource(Coordinator coordinator, Mutations mutations, Reads reads) {
+    this.coordinator = coordinator;
     this.mutations = mutations;
     this.reads = reads;
   }
@@ -68,16 +73,35 @@ public final class IdsResource {
       long next = id(json, "next", Sequence.NO_MAX);
       // The greatest BIGINT is a valid maximum, although no sequence reaches it.
       long max = Math.min(Sequence.NO_MAX, id(json, "max", Long.MAX_VALUE));
+      boolean force = json.bool("force", false);
       json.finish();
+      if (next == 0 && force) {
+        throw FieldProblems.bad("next", "is missing: force needs the next id");
+      }
       if (next == 0 && max == 0) {
         throw FieldProblems.bad("next", "is missing: send next, max or both");
       }
       mutations.submit(
           exchange,
-          new Command.SetSequence(name, next, max),
+          forLevel(new Command.SetSequence(name, next, max, force)),
           json,
           (x, applied, result) -> wasSet(x, name, applied, result));
     });
+  }
+
+  /**
+   * A restored cluster has the level of its backup. Below {@link Level#ELEVENTH}, the command knows
+   * no force, and undoes each unused leap. So it gets a lower id only if the client forces it.
+   */
+  private Command.SetSequence forLevel(Command.SetSequence set) {
+    KvView view = coordinator.view();
+    Sequence sequence = view.sequence(set.name());
+    if (view.level() >= Level.ELEVENTH || !sequence.hasLeaped()) {
+      return set;
+    }
+    long raised = set.next() > sequence.next() ? set.next() : 0;
+    long next = set.force() ? Math.max(set.next(), sequence.backupNext()) : raised;
+    return new Command.SetSequence(set.name(), next, set.max());
   }
 
   /** The id in a field; 0 if the field is absent. */

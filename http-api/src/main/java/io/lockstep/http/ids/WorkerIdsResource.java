@@ -14,13 +14,16 @@ import io.lockstep.frontend.server.Exchange;
 import io.lockstep.http.locks.ListPage;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.IdLayout;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /v1/worker-ids/{pool}}: a POST with {@code :lease} leases a free number of the pool, and a
@@ -45,7 +48,12 @@ public final class WorkerIdsResource {
 
   private static void writeItem(ListPage page, WorkerPool pool) {
     int leased = pool.slots().size() - pool.free().size() - pool.reserved().size();
-    JsonWriter json = page.json.field("bits", pool.bits()).name("holders").beginArray();
+    JsonWriter json = page.json.field("bits", pool.bits());
+    IdLayout layout = pool.layout();
+    if (layout != null) {
+      json.field("epoch_ms", layout.epochMillis()).field("counter_bits", layout.counterBits());
+    }
+    json.name("holders").beginArray();
     MapCursor<Integer, WorkerPool.Slot> slots = pool.slots().cursor();
     int missing = Math.min(leased, ListPage.HOLDERS_MAX);
     int scanned = 0;
@@ -74,13 +82,27 @@ public final class WorkerIdsResource {
       JsonBody json = JsonBody.parse(body);
       int bits = bits(json);
       long ttl = TimeToLive.of(json, TimeToLive.TTL_MILLIS_DEFAULT);
+      IdLayout layout = layout(json);
       json.finish();
+      // A pool of a lower level cannot store a layout. That must not stop a generator.
+      IdLayout stored = coordinator.view().level() >= Level.ELEVENTH ? layout : null;
       mutations.submit(
           exchange,
-          new Command.LeaseWorkerId(pool, bits, ttl, coordinator.nonce(), /* wallMillis= */ 0),
+          new Command.LeaseWorkerId(
+              pool, bits, ttl, coordinator.nonce(), /* wallMillis= */ 0, stored),
           json,
           this::leased);
     });
+  }
+
+  private static @Nullable IdLayout layout(JsonBody json) {
+    if (!json.has("epoch_ms") && !json.has("counter_bits")) {
+      json.integer("epoch_ms", 0); // Both may be null.
+      json.integer("counter_bits", 0);
+      return null;
+    }
+    return new IdLayout(
+        json.integer("epoch_ms"), json.numberIn("counter_bits", 0, IdLayout.COUNTER_BITS_MAX));
   }
 
   private static int bits(JsonBody json) {
@@ -103,8 +125,8 @@ public final class WorkerIdsResource {
             .field("id", leased.number())
             .field("min_timestamp_ms", leased.minTimestampMillis())
             .field("lease", leased.lease().toString());
-    LeaseFields.writeMaxTimestamp(json, leased.maxTimestampMillis());
-    LeaseFields.write(exchange, json, leased.ttlMillis(), leased.expiresInMillis());
+    LeaseFields.write(
+        exchange, json, leased.ttlMillis(), leased.expiresInMillis(), leased.maxTimestampMillis());
     exchange.answer(200, applied.revision(), json.end());
   }
 }

@@ -54,12 +54,10 @@ final class KvPoll {
             // skip those revisions. If it is missing, it may have been deleted after "since", so
             // the poll must start at "since".
             long after = record == null ? since : Math.max(since, view.revision());
-            hub.poll(
-                x,
-                new Selection.OneKey(key),
-                after,
-                poll.waitMillis(),
-                new Ending(consistency, key, raw));
+            Selection selection = new Selection.OneKey(key);
+            Ending ending = new Ending(consistency, key, raw);
+            reads.whenReached(
+                x, since, () -> hub.poll(x, selection, after, poll.waitMillis(), ending));
           }
         });
   }

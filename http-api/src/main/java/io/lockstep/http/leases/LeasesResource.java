@@ -91,8 +91,8 @@ public final class LeasesResource {
     switch (renewal) {
       case RenewalResult.Alive alive -> {
         JsonWriter json = exchange.json().begin().field("id", alive.lease().toString());
-        LeaseFields.write(exchange, json, alive.ttlMillis(), alive.expiresInMillis());
-        LeaseFields.writeMaxTimestamp(json, alive.maxTimestampMillis());
+        LeaseFields.write(
+            exchange, json, alive.ttlMillis(), alive.expiresInMillis(), alive.maxTimestampMillis());
         GrantReportFields.write(json, alive.grants(), exchange.access().reader(coordinator.view()));
         exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());
       }
@@ -137,8 +137,12 @@ public final class LeasesResource {
       json.begin().field("id", ids.get(i));
       switch (results.get(i)) {
         case RenewalResult.Alive alive -> {
-          LeaseFields.write(exchange, json, alive.ttlMillis(), alive.expiresInMillis());
-          LeaseFields.writeMaxTimestamp(json, alive.maxTimestampMillis());
+          LeaseFields.write(
+              exchange,
+              json,
+              alive.ttlMillis(),
+              alive.expiresInMillis(),
+              alive.maxTimestampMillis());
           GrantReportFields.write(json, alive.grants(), reader);
         }
         case RenewalResult.Held held -> throw Mutations.unexpected(held.grant());

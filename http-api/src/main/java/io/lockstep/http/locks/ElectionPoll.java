@@ -40,7 +40,10 @@ record ElectionPoll(LockName name, Consistency consistency) implements LongPoll.
           } else {
             // Only the history tells when a value was published, or when the last winner left.
             Selection selection = new Selection.One(Topic.ELECTION, name.text());
-            hub.poll(x, selection, query.since(), query.waitMillis(), poll);
+            reads.whenReached(
+                x,
+                query.since(),
+                () -> hub.poll(x, selection, query.since(), query.waitMillis(), poll));
           }
         });
   }

@@ -110,15 +110,15 @@ class ClusterCheckTest {
     }
   }
 
-  /** Resumes at a revision that the cluster has not reached, in each of the four ways. */
+  /** Resumes after the first revision, in each of the four ways. */
   private static List<Response> resume(String query) throws IOException {
     RawHttpClient http = NODE.http();
-    String watches = "{\"watches\":[{\"id\":\"w\",\"key\":\"b\",\"from\":900}]}";
+    String watches = "{\"watches\":[{\"id\":\"w\",\"key\":\"b\",\"from\":2}]}";
     return List.of(
-        head(http, "GET", "/v1/watch/b?from=900&" + query, ""),
-        head(http, "GET", "/v1/watch/b?" + query, "", "Last-Event-ID: 900"),
+        head(http, "GET", "/v1/watch/b?from=2&" + query, ""),
+        head(http, "GET", "/v1/watch/b?" + query, "", "Last-Event-ID: 1"),
         head(http, "POST", "/v1/watch?" + query, watches),
-        http.get("/v1/kv/b?since=900&" + query));
+        http.get("/v1/kv/b?since=1&" + query));
   }
 
   private static Response head(

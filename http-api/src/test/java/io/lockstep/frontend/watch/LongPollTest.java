@@ -109,16 +109,9 @@ class LongPollTest {
   }
 
   @Test
-  void pollWaitsForAFutureRevision() throws Exception {
+  void pollSinceAFutureRevisionGets410() throws Exception {
     long revision = put("k", "a");
-    try (RawHttpClient.Connection poll = startPoll("/v1/kv/k?wait=30s&since=" + (revision + 2))) {
-      put("k", "b");
-      put("k", "c");
-      put("k", "d");
-      Response changed = poll.answer(false);
-      assertEquals("d", changed.json().get("value").asText());
-      assertEquals(revision + 3, changed.json().get("mod_revision").asLong());
-    }
+    assertEquals(410, node.client().get("/v1/kv/k?wait=30s&since=" + (revision + 1)).status());
   }
 
   @Test

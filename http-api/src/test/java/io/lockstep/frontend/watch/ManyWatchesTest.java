@@ -85,7 +85,7 @@ class ManyWatchesTest {
             "{\"id\":\"old\",\"prefix\":\"app/\",\"from\":%d},".formatted(first)
                 + "{\"id\":\"state\",\"key\":\"app/a\",\"initial\":true},"
                 + "{\"id\":\"lock\",\"kind\":\"lock\",\"name\":\"backup\"},"
-                + "{\"id\":\"late\",\"key_b64\":\"YXBwL2I=\",\"from\":%d}".formatted(first + 3),
+                + "{\"id\":\"late\",\"key_b64\":\"YXBwL2I=\",\"from\":%d}".formatted(first + 1),
             LINES)) {
       TreeSet<String> initial = new TreeSet<>();
       for (int i = 0; i < 3; i++) {
@@ -99,12 +99,10 @@ class ManyWatchesTest {
           List.copyOf(initial));
       http.post("/v1/locks/backup:acquire", "{\"ttl\":\"15s\"}");
       assertEquals("lock change " + (first + 1) + " acquired", nextSummary(stream));
-      put("app/b", "too early for one");
-      assertEquals("old change " + (first + 2) + " put", nextSummary(stream));
       put("app/b", "2");
       TreeSet<String> lastTwo = new TreeSet<>(List.of(nextSummary(stream), nextSummary(stream)));
       assertEquals(
-          List.of("late change " + (first + 3) + " put", "old change " + (first + 3) + " put"),
+          List.of("late change " + (first + 2) + " put", "old change " + (first + 2) + " put"),
           List.copyOf(lastTwo));
     }
   }

@@ -58,11 +58,12 @@ class WatchKindsTest {
 
   @Test
   void reservationOfABlockIsReportedWithTheNextId() throws Exception {
+    http.post("/v1/ids/order:next?count=1000", "");
     try (Stream single = watch("/v1/watch/order?kind=sequence");
         Stream prefix = watch("/v1/watch/?prefix&kind=sequence")) {
       http.post("/v1/ids/other:next", "");
       long first = revision(http.post("/v1/ids/order:next", ""));
-      String reserved = "{\"type\":\"reserved\",\"sequence\":\"order\",\"next\":\"1002\"}";
+      String reserved = "{\"type\":\"reserved\",\"sequence\":\"order\",\"next\":\"2002\"}";
       assertEquals(reserved, nextEvent(single, first));
       assertTrue(nextEvent(prefix, first - 1).contains("\"sequence\":\"other\""));
       assertEquals(reserved, nextEvent(prefix, first));

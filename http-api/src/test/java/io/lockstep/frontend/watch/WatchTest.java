@@ -210,12 +210,12 @@ class WatchTest {
   }
 
   @Test
-  void watchFromAFutureRevisionWaitsForIt() throws Exception {
+  void watchBeginsAtMostAtTheNextRevision() throws Exception {
     long now = put("f", "1");
-    try (Stream stream = watch("/v1/watch/f?from=" + (now + 2), LINES)) {
+    assertEquals(410, LONE.http().get("/v1/watch/f?from=" + (now + 2)).status());
+    try (Stream stream = watch("/v1/watch/f?from=" + (now + 1), LINES)) {
       put("f", "2");
-      put("f", "3");
-      assertEquals(now + 2, nextChange(stream).get("revision").asLong());
+      assertEquals(now + 1, nextChange(stream).get("revision").asLong());
     }
   }
 

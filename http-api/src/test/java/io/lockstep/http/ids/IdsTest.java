@@ -54,6 +54,11 @@ class IdsTest {
         refused("GET", "/v1/ids/never", 404, "name-not-found"),
         set.body("{}"),
         set.body("{\"next\":0}"),
+        set.body("{\"max\":5,\"force\":true}"),
+        refused("POST", "/v1/worker-ids/p:lease", 400, "bad-field")
+            .body("{\"bits\":1,\"epoch_ms\":0}"),
+        refused("POST", "/v1/worker-ids/p:lease", 400, "bad-field")
+            .body("{\"bits\":1,\"counter_bits\":12}"),
         set.body("{\"max\":\"-1\"}"),
         set.body("{\"next\":\"1152921504606846976\"}"),
         success("POST", "/v1/ids/bigint:set", 200).body("{\"max\":\"9223372036854775807\"}"),
@@ -111,10 +116,11 @@ class IdsTest {
 
   @Test
   void raiseInsideTheLeadersBlockAppliesAndItsRepetitionLosesNoId() throws Exception {
-    assertEquals("1", nextOf("raised"));
+    LONE.http().post("/v1/ids/raised:next?count=400", "");
+    assertEquals("401", nextOf("raised"));
     JsonNode raised = LONE.http().post("/v1/ids/raised:set", "{\"next\":500}").json();
     assertTrue(raised.get("changed").asBoolean());
-    assertEquals("1002", nextOf("raised"), "the block up to 1001 is dropped");
+    assertEquals("802", nextOf("raised"), "the block up to 801 is dropped");
     LONE.http().post("/v1/ids/raised:set", "{\"next\":\"5000000001\"}");
     assertEquals("5000000001", nextOf("raised"));
     JsonNode again = LONE.http().post("/v1/ids/raised:set", "{\"next\":\"5000000001\"}").json();
@@ -155,6 +161,7 @@ class IdsTest {
 
   @Test
   void onlyTheReservationOfABlockAdvancesTheRevision() throws Exception {
+    LONE.http().post("/v1/ids/revisions:next?count=20", "");
     long before = revision(LONE.http().post("/v1/ids/revisions:next", ""));
     for (int i = 0; i < 20; i++) {
       assertEquals(before, revision(LONE.http().post("/v1/ids/revisions:next", "")));

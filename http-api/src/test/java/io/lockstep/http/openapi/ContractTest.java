@@ -453,6 +453,7 @@ class ContractTest {
       Waiting.until(
           "the cluster is set up", () -> trio.leader.coordinator.view().limits().quotaBytes() > 0);
       // Reserve a block of ids first, so that only the stored answer remains to be committed.
+      contract.request(trio.leader.client(), 200, "POST", "/v1/ids/order:next?count=1000", "");
       contract.request(trio.leader.client(), 200, "POST", "/v1/ids/order:next", "");
       trio.network.dropEntries(true);
       List<Operation> writes = new ArrayList<>();

@@ -356,7 +356,7 @@ final class StateScript {
       String resign = "{\"token\":" + elected.json().get("token").asLong() + "}";
       request(200, "POST", election + ":resign", resign);
     }
-    request(204, "GET", election + "?since=99999", "");
+    request(204, "GET", election + "?since=" + node.coordinator.view().revision(), "");
     request(410, "GET", election + "?since=1&epoch=2", "");
     request(504, "GET", election + "?min_revision=99999", "", SHORT_TIMEOUT);
     request(422, "GET", "/v1/elections/" + "k".repeat(1025), "");

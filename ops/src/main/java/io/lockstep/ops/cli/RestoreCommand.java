@@ -1,9 +1,11 @@
 package io.lockstep.ops.cli;
 
 import io.lockstep.frontend.request.Utf8;
+import io.lockstep.kv.snapshot.EpochOffset;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
+import io.lockstep.ops.node.BackupAccess;
 import io.lockstep.ops.node.BackupChoice;
 import io.lockstep.ops.node.BackupReader;
 import io.lockstep.ops.node.RecoveredState;
@@ -68,6 +70,13 @@ public final class RestoreCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
 
   @Option(
+      names = "--with-old-access",
+      description =
+          "Keeps the users, roles, auth tokens and mode of the backup that --before has chosen."
+              + " Without it, they come from the folder's newest intact backup.")
+  private boolean withOldAccess;
+
+  @Option(
       names = "--without-tokens",
       description = "Drops all user tokens, because some may have been revoked after the backup.")
   private boolean withoutTokens;
@@ -89,10 +98,12 @@ public final class RestoreCommand implements Callable<Integer> {
     BackupChoice choice =
         new BackupChoice(before(), clusterId("--from-cluster", fromCluster), this::warn);
     RecoveredState backup;
+    BackupAccess newerAccess = null;
     String source = file;
     if (Files.isDirectory(Path.of(file))) {
       BackupChoice.Chosen chosen = choice.in(Path.of(file));
       backup = chosen.backup();
+      newerAccess = withOldAccess ? null : chosen.newerAccess();
       wanted = wanted.alsoAbove(chosen.above());
       source = chosen.file() + " of " + chosen.time().truncatedTo(ChronoUnit.SECONDS);
     } else if (choice.before() != null || choice.cluster() != null) {
@@ -101,11 +112,23 @@ public final class RestoreCommand implements Callable<Integer> {
     } else {
       backup = BackupReader.read(Path.of(file));
     }
+    String report =
+        "restored revision " + backup.state().revision() + " from " + Utf8.printable(source);
+    long accessMillis = EpochOffset.savedMillis(backup.state());
+    if (newerAccess != null) {
+      backup = backup.with(newerAccess);
+      accessMillis = newerAccess.savedMillis();
+      report +=
+          "\nusers, roles, auth tokens and the mode are from the newest intact backup, "
+              + Utf8.printable(newerAccess.file().toString())
+              + ". To keep the older ones, restore again with --with-old-access";
+    }
+    report +=
+        "\nrevocations after "
+            + Instant.ofEpochMilli(accessMillis).truncatedTo(ChronoUnit.SECONDS)
+            + " are lost: repeat each later change that took rights away";
     backup = backup.withPredecessor(replaced);
-    wanted.create(
-        withoutTokens ? backup.withoutTokens() : backup,
-        "restored revision " + backup.state().revision() + " from " + Utf8.printable(source),
-        null);
+    wanted.create(withoutTokens ? backup.withoutTokens() : backup, report, null);
     return ExitCode.OK.status();
   }
 

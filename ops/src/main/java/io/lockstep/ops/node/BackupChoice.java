@@ -36,8 +36,14 @@ public record BackupChoice(
    * @param time the time of its last log entry; if the entry has none, that of the file
    * @param above the last known revision of a cluster that has replaced the backup's cluster; 0 if
    *     the folder shows none
+   * @param newerAccess the rights in the newest intact backup; null if that is this one
    */
-  public record Chosen(Path file, RecoveredState backup, Instant time, long above) {}
+  public record Chosen(
+      Path file,
+      RecoveredState backup,
+      Instant time,
+      long above,
+      @Nullable BackupAccess newerAccess) {}
 
   /** Reads the backup that this choice selects in {@code folder}. */
   public Chosen in(Path folder) throws StartupException {
@@ -80,31 +86,32 @@ public record BackupChoice(
   private @Nullable Chosen firstMatch(List<BackupCandidate> candidates)
       throws IOException, StartupException {
     long above = 0;
+    BackupAccess access = null;
     for (BackupCandidate candidate : candidates) {
       BackupCandidate newest = candidates.getFirst();
       boolean isLatestCluster = candidate.epoch() == newest.epoch();
-      boolean needsRevision =
-          above == 0 && isLatestCluster && candidate.epoch() > candidates.getLast().epoch();
       boolean isLater =
           before != null && candidate.period() != null && !candidate.period().isBefore(before);
-      Chosen found = isLater && !needsRevision ? null : read(candidate.file());
+      Chosen found = isLater && access != null ? null : read(candidate.file());
       if (found == null) {
         continue;
       }
       if (!isLater && (before == null || found.time.isBefore(before))) {
-        return isLatestCluster ? found : replacedBy(newest, found, above);
+        return isLatestCluster
+            ? new Chosen(found.file, found.backup, found.time, /* above= */ 0, access)
+            : new Chosen(found.file, replacedBy(newest, found.backup), found.time, above, access);
       }
       above = Math.max(above, found.backup.state().revision());
+      if (access == null) {
+        access = BackupAccess.of(found.file, found.backup.state());
+      }
     }
     return null;
   }
 
-  private static Chosen replacedBy(BackupCandidate successor, Chosen found, long above) {
-    RecoveredState old = found.backup;
-    RecoveredState backup =
-        new RecoveredState(
-            old.state(), successor.last().term(), old.committedRevision(), old.predecessor());
-    return new Chosen(found.file, backup, found.time, above);
+  private static RecoveredState replacedBy(BackupCandidate successor, RecoveredState old) {
+    return new RecoveredState(
+        old.state(), successor.last().term(), old.committedRevision(), old.predecessor());
   }
 
   /** Groups the files that begin like a backup by their headers. */
@@ -187,7 +194,7 @@ public record BackupChoice(
         clock.isSet()
             ? Instant.ofEpochMilli(clock.wallMillisAt(state.clusterTimeMillis()))
             : Files.getLastModifiedTime(file).toInstant();
-    return new Chosen(file, backup, time, 0);
+    return new Chosen(file, backup, time, /* above= */ 0, /* newerAccess= */ null);
   }
 
   /** An older backup must not replace one that another user or a newer program could read. */

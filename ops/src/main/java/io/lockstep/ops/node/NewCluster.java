@@ -100,8 +100,8 @@ public record NewCluster(
     SequenceCounts counts = sequences.counts();
     out.println(
         ("sequences: %s leaped, %s waiting. Those that leap, and all new ones, continue at %s or"
-                + " above. To undo a leap before the first id is taken, run 'lockstep id set NAME"
-                + " --next ID' with the next unused id of your database")
+                + " above. To undo a leap, run 'lockstep id set NAME --next ID --force' with the"
+                + " next unused id of your database")
             .formatted(counts.leaped(), counts.waiting(), sequences.firstValues().id()));
     int named = 0;
     var cursor = sequences.sequences();
@@ -110,9 +110,8 @@ public record NewCluster(
         named++;
         out.println(
             ("the sequence '%s' cannot leap within its maximum %s. It refuses ids until that"
-                    + " command gives it a next id of at least %s")
-                .formatted(
-                    Utf8.printable(one.key().utf8()), one.value().max(), one.value().backupNext()));
+                    + " command gives it a next id")
+                .formatted(Utf8.printable(one.key().utf8()), one.value().max()));
       }
     }
     if (named < counts.waiting()) {
@@ -129,8 +128,9 @@ public record NewCluster(
   public static void printNextSteps(PrintWriter out, Path directory, NodeId id, String page) {
     out.println("next steps (the page '" + page + "' of the manual has the commands):");
     out.println(
-        "1. keep the other members of the old cluster from starting again: on each of their hosts,"
-            + " run 'sudo systemctl disable --now lockstep@ID' and move the data directory away");
+        "1. stop all clients. Keep the other members of the old cluster from starting again: on"
+            + " each of their hosts, run 'sudo systemctl disable --now lockstep@ID' and move the"
+            + " data directory away");
     out.println(
         ("2. start this node with id=%1$s, data=%2$s and cluster=%1$s=HOST:PORT (its peer address)"
                 + " in its options. Remove join, replace and peer-address, and keep the others,"

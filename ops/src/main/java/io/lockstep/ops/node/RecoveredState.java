@@ -3,6 +3,7 @@ package io.lockstep.ops.node;
 import io.lockstep.kv.access.AccessState;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AccessToken;
+import io.lockstep.ops.config.StartupException;
 import io.lockstep.raft.identity.ClusterId;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,11 @@ public record RecoveredState(
   /** Returns this state with the id of the cluster that the new one replaces. */
   public RecoveredState withPredecessor(@Nullable ClusterId replaced) {
     return new RecoveredState(state, term, committedRevision, replaced);
+  }
+
+  /** Returns this state with the users, roles, auth tokens and mode of a newer backup. */
+  public RecoveredState with(BackupAccess newer) throws StartupException {
+    return new RecoveredState(newer.applyTo(state), term, committedRevision, predecessor);
   }
 
   /** Returns this state without user tokens, because some may have been revoked since. */

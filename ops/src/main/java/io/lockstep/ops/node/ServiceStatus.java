@@ -74,6 +74,9 @@ final class ServiceStatus {
     RaftStatus status = parts.raft().status();
     if (parts.raft().recovery() == RecoveryStatus.REPLAYING) {
       return new State("replaying its log", NEVER);
+    } else if (parts.transport().isReplaced()) {
+      return new State(
+          "idle, because a restore or a recovery has replaced its cluster", WAITING_SECONDS);
     } else if (status.leader() != null
         && EnumSet.of(RecoveryStatus.SETTING_UP, RecoveryStatus.MIGRATING)
             .contains(parts.coordinator().recovery())) {

@@ -1,8 +1,12 @@
 package io.lockstep.ops.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.KvStateMachine;
+import io.lockstep.kv.TestMachine;
+import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.Command;
@@ -15,6 +19,7 @@ import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.Bytes;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -55,5 +60,28 @@ class RecoveredStateTest {
   private void apply(Command command) {
     Bytes request = RequestCodec.encode(new Request(Principal.NODES, null, command, SAVED));
     machine.apply(new Entry(++index, 1, 0, EntryKind.COMMAND, request));
+  }
+
+  @Test
+  void authTokenOfANewerBackupKeepsItsTimeOfExpiry() throws Exception {
+    TestMachine cluster = TestMachine.newest();
+    cluster.leaderWallMillis = SAVED;
+    cluster.administer(new AccessChange.PutUser("app", List.of(), null));
+    State older = ((KvSnapshot) cluster.machine.snapshot()).state();
+    // Cluster time stands still for one of these five hours.
+    cluster.after(4 * HOUR).leaderWallMillis += 5 * HOUR;
+    Bytes hash = Bytes.utf8("h".repeat(AccessToken.HASH_BYTES));
+    cluster.administer(new AccessChange.AddToken("app", "t", "", hash, List.of(), HOUR));
+    State newer = ((KvSnapshot) cluster.machine.snapshot()).state();
+
+    RecoveredState merged =
+        new RecoveredState(older, 1, 1, null).with(BackupAccess.of(Path.of("newer"), newer));
+
+    assertTrue(hasToken(merged.withoutTokensExpiredAt(SAVED + 6 * HOUR)));
+    assertFalse(hasToken(merged.withoutTokensExpiredAt(SAVED + 6 * HOUR + 1)));
+  }
+
+  private static boolean hasToken(RecoveredState backup) {
+    return backup.state().access().table().userOfToken("t") != null;
   }
 }

@@ -319,6 +319,11 @@ final class Dialer {
 
     private void onHello(Hello hello) {
       NodeId sender = hello.introduction().node();
+      PeerTls tls = local.tls;
+      Rejection wrong = tls == null ? null : tls.check(socket, sender);
+      if (purpose == Purpose.PROBE && wrong == null) {
+        local.checkForSuccessor(peer, hello);
+      }
       if (!sender.equals(peer)) {
         giveUp(
             new Rejection(
@@ -329,8 +334,6 @@ final class Dialer {
                     + ": check the addresses in --cluster"));
         return;
       }
-      PeerTls tls = local.tls;
-      Rejection wrong = tls == null ? null : tls.check(socket, peer);
       if (wrong != null) {
         giveUp(wrong);
         return;

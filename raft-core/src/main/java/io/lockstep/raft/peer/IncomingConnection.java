@@ -182,7 +182,8 @@ final class IncomingConnection {
     }
     PeerTls tls = local.tls;
     Rejection wrong = tls == null ? null : tls.check(socket, hello.introduction().node());
-    if (wrong == null) {
+    // A predecessor must recognize this node also at the address of a member with another name.
+    if (wrong == null && !(replaced && hello.purpose() == Purpose.PROBE)) {
       wrong = HandshakeCheck.checkIntended(local.identity(), hello);
     }
     if (wrong != null) {

@@ -7,6 +7,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.peer.Hello.Purpose;
 import io.lockstep.raft.spi.Transport.Receiver;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -127,10 +128,30 @@ final class OutgoingLink {
 
   private void dial() {
     state = State.DIALING;
-    dialer.dial(peer, Purpose.LINK).onSuccess(this::onAnswer);
+    dialer.dial(peer, Purpose.LINK).compose(this::probeIfRejected).onSuccess(this::onAnswer);
+  }
+
+  /** A rejection does not name the cluster of its sender, but the answer to a probe does. */
+  private Future<Dialer.Answer> probeIfRejected(Dialer.Answer answer) {
+    boolean mayBeSuccessor =
+        answer instanceof Dialer.Answer.RejectedByPeer(Rejection rejection)
+            && (rejection.reason().deniesMembership()
+                || rejection.reason() == RejectionReason.WRONG_NODE);
+    if (!mayBeSuccessor || state == State.CLOSED || !local.heedsSuccessors()) {
+      return Future.succeededFuture(answer);
+    }
+    return dialer
+        .dial(peer, Purpose.PROBE)
+        .map(probed -> {
+          if (probed instanceof Dialer.Answer.Welcome welcome) {
+            welcome.socket().close();
+          }
+          return answer;
+        });
   }
 
   private void onAnswer(Dialer.Answer answer) {
+    local.successors.recordEndOfDial(peer);
     denial = denialAfter(denial, answer);
     switch (answer) {
       case Dialer.Answer.Welcome welcome -> {

@@ -1,5 +1,6 @@
 package io.lockstep.raft.peer;
 
+import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.identity.ClusterId;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +30,15 @@ final class PeerContext {
    */
   static final long NO_TIMER = -1;
 
+  /** How many of the longest pauses between dials a successor may be silent. */
+  private static final long SUCCESSOR_SILENCE_PAUSES = 10;
+
   final Vertx vertx;
   final PeerOptions options;
   final PeerCounters counters = new PeerCounters();
   final PeerLogger log = new PeerLogger();
   final PredecessorSightings predecessors = new PredecessorSightings(System::nanoTime);
+  final SuccessorCheck successors;
   final PeerAddressBook addresses;
 
   /** Null without TLS. */
@@ -42,13 +48,17 @@ final class PeerContext {
   private final Promise<FirstStart> foundingVeto = Promise.promise();
   private Identity identity;
   private Roster roster;
-  private @Nullable Receiver receiver;
+  private volatile @Nullable Receiver receiver;
+  private volatile boolean hasJustFormed;
 
   PeerContext(Vertx vertx, PeerOptions options, Identity identity) {
     this.vertx = vertx;
     this.options = options;
     this.tls = options.tls() == null ? null : new PeerTls(vertx, log, options.tls());
     this.addresses = new PeerAddressBook(options.cluster(), log);
+    long silenceMillis = SUCCESSOR_SILENCE_PAUSES * options.times().reconnectMillisMax();
+    this.successors =
+        new SuccessorCheck(System::nanoTime, TimeUnit.MILLISECONDS.toNanos(silenceMillis), log);
     this.identity = identity;
     this.roster = Roster.first(identity, options.cluster());
   }
@@ -61,6 +71,7 @@ final class PeerContext {
   void setIdentity(Identity formed) {
     Invariant.check(formed.hasCluster(), "the new identity has a cluster");
     identity = formed;
+    hasJustFormed = true;
     roster = Roster.first(formed, options.cluster());
   }
 
@@ -124,12 +135,38 @@ final class PeerContext {
    * The ids of the clusters show it if the command knew the old id. Otherwise the epochs decide.
    */
   boolean isFromPredecessor(Hello hello) {
-    ClusterId own = identity.cluster();
+    return replaces(
+        identity.cluster(),
+        epoch(),
+        hello.introduction().cluster(),
+        hello.membershipEntry().epoch());
+  }
+
+  /** Examines the hello that has answered a probe of the address of {@code peer}. */
+  void checkForSuccessor(NodeId peer, Hello hello) {
     ClusterId other = hello.introduction().cluster();
-    if (own == null || other == null || own.equals(other) || other.succeeds(own)) {
+    if (other != null
+        && heedsSuccessors()
+        && replaces(other, hello.membershipEntry().epoch(), identity.cluster(), epoch())) {
+      successors.recordSuccessor(peer, other);
+    }
+  }
+
+  private static boolean replaces(
+      @Nullable ClusterId later, long laterEpoch, @Nullable ClusterId earlier, long earlierEpoch) {
+    if (later == null || earlier == null || later.equals(earlier) || earlier.succeeds(later)) {
       return false;
     }
-    return own.succeeds(other) || hello.membershipEntry().epoch() < epoch();
+    return later.succeeds(earlier) || earlierEpoch < laterEpoch;
+  }
+
+  /**
+   * Whether a successor keeps this node from voting and serving. It does not once the node has had
+   * a leader, because a recovery can be a mistake. Any thread may call this.
+   */
+  boolean heedsSuccessors() {
+    Receiver installed = receiver;
+    return installed != null && !hasJustFormed && !installed.hasHadLeader();
   }
 
   /** The epoch of this node's cluster; 0 until the node has read its log. */
@@ -185,7 +222,12 @@ final class PeerContext {
                 identity, new TreeSet<>(options.cluster().keySet()), probeAnswers);
     PeerAddress own = options.cluster().getOrDefault(identity.node(), options.listen());
     String address = own.isWildcard() ? "" : own.toString();
-    return new Hello(purpose, session, to, introduction, roster.membershipEntry(), address);
+    EntryId entry = roster.membershipEntry();
+    if (purpose == Hello.Purpose.PROBE && entry.epoch() < epoch()) {
+      // A restored node has no membership entry until another joins. Predecessors need its epoch.
+      entry = EntryId.startOf(epoch());
+    }
+    return new Hello(purpose, session, to, introduction, entry, address);
   }
 
   /** Counts and logs a connection that this node rejected or closed because of an error. */

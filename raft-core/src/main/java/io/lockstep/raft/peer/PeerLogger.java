@@ -1,6 +1,7 @@
 package io.lockstep.raft.peer;
 
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.identity.ClusterId;
 import java.net.InetAddress;
 import java.util.EnumMap;
 import java.util.List;
@@ -68,6 +69,16 @@ final class PeerLogger {
    */
   static String format(String text, Object... values) {
     return MessageFormatter.basicArrayFormat(text, values);
+  }
+
+  void replaced(NodeId peer, ClusterId successor) {
+    warnings.accept(
+        "cluster "
+            + successor
+            + " has replaced the cluster of this node, and answers at the address of "
+            + peer
+            + ". So this node neither votes nor serves. Stop it and disable its service. If the"
+            + " restore or recovery was a mistake, stop the nodes of the new cluster instead");
   }
 
   void unreachable(NodeId peer, List<PeerAddress> addresses, String why) {

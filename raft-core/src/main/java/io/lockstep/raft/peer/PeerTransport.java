@@ -138,11 +138,29 @@ public final class PeerTransport implements Transport {
   @Override
   public void send(NodeId to, Message message) {
     OutgoingLink link = link(to);
-    if (link == null) {
+    if (link == null || (isAboutVotes(message) && !mayVote())) {
       local.counters.messagesDropped.increment();
     } else {
       link.send(message);
     }
+  }
+
+  private static boolean isAboutVotes(Message message) {
+    return message instanceof Message.PreVote
+        || message instanceof Message.PreVoteReply
+        || message instanceof Message.Vote
+        || message instanceof Message.VoteReply;
+  }
+
+  /** Two old members that boot together must not elect a leader before they notice a successor. */
+  private boolean mayVote() {
+    return !local.heedsSuccessors()
+        || local.successors.rulesOutSuccessorAt(connections().links().keySet());
+  }
+
+  @Override
+  public boolean isReplaced() {
+    return local.successors.hasSuccessor() && local.heedsSuccessors();
   }
 
   @Override

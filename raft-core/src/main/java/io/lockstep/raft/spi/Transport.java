@@ -56,6 +56,14 @@ public interface Transport {
     return null;
   }
 
+  /**
+   * Whether this node has had no leader since its start, and a cluster that has replaced its own
+   * answers at the address of a member. The transport then drops the node's votes.
+   */
+  default boolean isReplaced() {
+    return false;
+  }
+
   /** The members of a replaced cluster that have recently tried to connect to this node. */
   default List<PredecessorMember> predecessorMembers() {
     return List.of();
@@ -91,6 +99,11 @@ public interface Transport {
      * address refuses new ones. This is only a hint; it may be wrong, repeated or missing.
      */
     void onGone(NodeId peer);
+
+    /** Whether this node has known a leader since its start. */
+    default boolean hasHadLeader() {
+      return true;
+    }
 
     /** The {@linkplain EntryId#epoch epoch} of the last entry in this node's log. */
     default long epoch() {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The old member n1 dials the address of n2, at which a node of another cluster now listens. */
 @OverSockets
@@ -159,5 +160,46 @@ class PredecessorOverSocketsTest {
   void ownMemberWithoutAValidCertificateIsNotReported() throws Exception {
     TlsSource tls = TlsSource.of(issue(authority(), "n2"));
     assertNotReported(start(member(N2, 1, 2), 2, tls), start(OLD, 2, null));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n2", "n4"})
+  void nodeWithoutALeaderIsReplacedOnlyWhileItsSuccessorAnswers(String name) throws Exception {
+    CertificateAuthority ca = authority();
+    NodeId id = new NodeId(name);
+    Identity identity =
+        Members.empty(id, 9)
+            .join(lone(OLD.cluster()).cluster(), new TreeMap<>(Map.of(id, storage(9))));
+    PeerOptions options = TestNode.options(id, new TreeMap<>(Map.of(id, ports.get(N2))));
+    try (TestNode old = start(OLD, 0, TlsSource.of(issue(ca, "n1")))) {
+      old.hadLeader = false;
+      try (TestNode _ =
+          TestNode.started(vertx, identity, options.withTls(TlsSource.of(issue(ca, name))))) {
+        until(old.transport::isReplaced);
+        old.hadLeader = true;
+        assertFalse(old.transport.isReplaced(), "a running majority goes on");
+        old.hadLeader = false;
+      }
+      until(() -> !old.transport.isReplaced());
+    }
+  }
+
+  @Test
+  void unrelatedClusterAtTheAddressOfAMemberReplacesNothing() {
+    try (TestNode other = start(lone(null), 0, null);
+        TestNode old = start(OLD, 0, null)) {
+      old.hadLeader = false;
+      until(() -> refusals(other) > 20);
+      assertFalse(old.transport.isReplaced());
+    }
+  }
+
+  @Test
+  void loneNodeOfALaterEpochIsASuccessor() {
+    try (TestNode _ = start(lone(null), 2, null);
+        TestNode old = start(OLD, 0, null)) {
+      old.hadLeader = false;
+      until(old.transport::isReplaced);
+    }
   }
 }

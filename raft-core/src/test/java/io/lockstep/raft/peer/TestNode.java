@@ -48,6 +48,8 @@ final class TestNode implements Receiver, AutoCloseable {
   /** The epoch of its log. */
   volatile long epoch;
 
+  volatile boolean hadLeader = true;
+
   /** Receives the snapshots. */
   final TestSnapshots snapshots = new TestSnapshots();
 
@@ -133,6 +135,11 @@ final class TestNode implements Receiver, AutoCloseable {
   @Override
   public void onDisconnected(NodeId peer) {
     disconnected.add(peer);
+  }
+
+  @Override
+  public boolean hasHadLeader() {
+    return hadLeader;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.access.AccessTable;
+import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AccessChange.AddToken;
 import io.lockstep.kv.command.AccessChange.PutRole;
 import io.lockstep.kv.command.AccessChange.PutUser;
@@ -49,7 +50,35 @@ final class AccessCommands {
     if (command.ifVersion() != 0 && command.ifVersion() != table.condition(draft.level)) {
       return new AccessHasChanged();
     }
-    return switch (command.change()) {
+    Result result = apply(draft, table, command.change());
+    if (result instanceof AccessChanged && takesRightsAway(table, command.change())) {
+      BackupCommands.rightsTakenAway(draft);
+    }
+    return result;
+  }
+
+  /** A role whose permission was replaced by a wider one counts too. That costs only a backup. */
+  private static boolean takesRightsAway(AccessTable before, AccessChange change) {
+    return switch (change) {
+      case RemoveUser _, RemoveRole _, RemoveToken _ -> true;
+      case AddToken _ -> false;
+      case PutUser put -> {
+        User user = before.user(put.name());
+        yield user != null
+            && (!put.roles().containsAll(user.roles())
+                || (put.password() != null && !user.password().isEmpty()));
+      }
+      case PutRole(Role changed) -> {
+        Role role = before.role(changed.name());
+        yield role != null && !changed.permissions().containsAll(role.permissions());
+      }
+      case SetMode(AuthMode mode) ->
+          mode.enforces() && mode != before.mode() && before.mode() != AuthMode.ENFORCE;
+    };
+  }
+
+  private static Result apply(Draft draft, AccessTable table, AccessChange change) {
+    return switch (change) {
       case PutUser put -> put(draft, put);
       case RemoveUser(String name) -> {
         User user = userToChange(draft, name);

@@ -7,6 +7,7 @@ import io.lockstep.kv.command.Command.OfBackups;
 import io.lockstep.kv.command.Command.ReportBackup;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.BackupPeriod;
 import io.lockstep.kv.command.Result.BackupPeriod.Status;
@@ -15,6 +16,7 @@ import io.lockstep.kv.primitive.BackupSchedule.Backup;
 import io.lockstep.kv.primitive.BackupSchedule.Claim;
 import io.lockstep.kv.primitive.BackupSchedule.FailedAttempt;
 import io.lockstep.kv.primitive.BackupSchedule.Moment;
+import io.lockstep.kv.primitive.BackupSchedule.Revocations;
 
 /**
  * Commands for schedules of backups. A claim follows the rules of once-per-period work, but has no
@@ -45,9 +47,15 @@ final class BackupCommands {
     long time = now.wallMillis();
     Claim held = schedule.claim();
     BackupPeriod result;
-    if (schedule.isDoneAt(time)) {
+    Revocations revocations = command.afterRevocation() ? schedule.revocations() : null;
+    if (schedule.isDoneAt(time) && revocations == null) {
       long untilNext = BackupSchedule.periodOf(time, every) + every - time;
       result = new BackupPeriod(name, Status.DONE, 0, time, untilNext);
+    } else if (command.afterRevocation() && !schedule.isDoneAt(time)) {
+      // A new period has begun. Its own backup comes first, and will have the revocations.
+      result = new BackupPeriod(name, Status.RUNNING, 0, time, 0);
+    } else if (revocations != null && revocations.dueMillis() > draft.now) {
+      result = new BackupPeriod(name, Status.RUNNING, 0, time, revocations.dueMillis() - draft.now);
     } else if (held != null && held.deadlineMillis() > draft.now) {
       result = new BackupPeriod(name, Status.RUNNING, 0, time, held.deadlineMillis() - draft.now);
     } else {
@@ -87,12 +95,29 @@ final class BackupCommands {
       BackupSchedule schedule, Claim claim, BackupReport.Saved saved) {
     long claimed = claim.start().wallMillis();
     long start = BackupSchedule.periodOf(claimed, schedule.everyMillis());
+    Revocations pending = schedule.revocations();
+    // A scheduler that has only repeated its upload reports the time of an earlier claim.
+    boolean hasRevocations =
+        pending != null && pending.lastIndex() < claim.token() && saved.timeMillis() == claimed;
     return new BackupSchedule(
         schedule.everyMillis(),
         new Moment(Math.clamp(saved.timeMillis(), start, claimed), claim.start().clusterMillis()),
         null,
         new Backup(claim.token(), saved.revision(), saved.place()),
-        schedule.failure());
+        schedule.failure(),
+        hasRevocations ? null : pending);
+  }
+
+  /** Makes a backup due in each schedule, so that a restore does not give the rights back. */
+  static void rightsTakenAway(Draft draft) {
+    if (draft.level >= Level.ELEVENTH) {
+      var schedules = draft.backups.cursor();
+      for (var one = schedules.next(); one != null; one = schedules.next()) {
+        draft.meter.change(1);
+        draft.backups =
+            draft.backups.put(one.key(), one.value().withRevocation(draft.now, draft.index));
+      }
+    }
   }
 
   private static Result retire(Draft draft, String name) {

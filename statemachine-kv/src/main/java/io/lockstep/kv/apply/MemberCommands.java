@@ -48,6 +48,7 @@ final class MemberCommands {
     for (MemberEntry member : before.members()) {
       if (after.role(member.id()) == null) {
         draft.memberChanged(MemberChange.REMOVED, member, before.address(member.id()));
+        BackupCommands.rightsTakenAway(draft);
       }
     }
     draft.closeRevision();

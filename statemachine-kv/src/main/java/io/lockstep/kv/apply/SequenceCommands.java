@@ -47,7 +47,7 @@ final class SequenceCommands {
    * or {@link #take} has taken new ids.
    */
   private static Result reserve(Draft draft, ReserveIds reserve) {
-    Sequence before = draft.sequencesAndFences.sequence(reserve.name());
+    Sequence before = load(draft, reserve.name());
     long count = before.hasMax() ? Math.min(reserve.count(), before.left()) : reserve.count();
     Failure refusal = refusal(draft, reserve.name(), before, count);
     if (refusal != null) {
@@ -71,7 +71,7 @@ final class SequenceCommands {
    * new ids, so a later request must not get them.
    */
   private static Result take(Draft draft, TakeIds take) {
-    Sequence before = draft.sequencesAndFences.sequence(take.name());
+    Sequence before = load(draft, take.name());
     if (draft.rules.isFromValidBlock(before, take)) {
       return new IdsTaken(take.first(), take.first() + take.count() - 1, take.stampFirst());
     }
@@ -105,17 +105,20 @@ final class SequenceCommands {
     if (KeyCommands.nameLengthInvalid(set.name())) {
       return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
     }
-    Sequence before = draft.sequencesAndFences.sequence(set.name());
+    Sequence before = load(draft, set.name());
     long max = set.max() == 0 ? before.max() : set.max();
     long reserved = (before.hasLeaped() ? before.backupNext() : before.next()) - 1;
-    if (max < reserved) {
+    if (max < reserved && !set.force()) {
       return new SequenceBound(SequenceBound.Kind.MAX_BELOW_RESERVED, reserved);
     }
     if (set.next() > max) {
       return new SequenceBound(SequenceBound.Kind.NEXT_ABOVE_MAX, max);
     }
-    Sequence after = changed(before, set.next(), max, draft.index);
-    if (after.isWaiting() && set.next() > 0) {
+    Sequence after =
+        set.force()
+            ? forced(before, set.next(), max, draft.index)
+            : raised(draft, before, set.next(), max);
+    if (draft.level < Level.ELEVENTH && after.isWaiting() && set.next() > 0) {
       return new SequenceBound(SequenceBound.Kind.NEXT_BELOW_BACKUP, before.backupNext());
     }
     boolean changed = !after.equals(before) || !draft.sequencesAndFences.hasSequence(set.name());
@@ -131,15 +134,37 @@ final class SequenceCommands {
 
   /**
    * A new next id makes all blocks invalid, because their unused ids may be smaller. An id up to
-   * {@link Sequence#min} keeps them, so a repetition loses no ids.
+   * {@link Sequence#min} keeps them, so a repetition loses no ids. Below {@link Level#ELEVENTH}, an
+   * id from the backup's on also undoes a leap.
    */
-  private static Sequence changed(Sequence before, long next, long max, long index) {
-    if (before.hasLeaped() ? next < before.backupNext() : next <= before.min()) {
-      return new Sequence(
-          before.next(), before.owner(), before.since(), before.stampEnd(), before.min(), max);
+  private static Sequence raised(Draft draft, Sequence before, long next, long max) {
+    long leastAfterLeap = draft.level >= Level.ELEVENTH ? before.next() + 1 : before.backupNext();
+    if (before.hasLeaped() ? next < leastAfterLeap : next <= before.min()) {
+      return before.withBounds(before.min(), max);
     }
     long first = before.hasLeaped() ? next : Math.max(next, before.next());
-    return new Sequence(first, 0, index, before.stampEnd(), next, max);
+    return before.advancedTo(first, 0, draft.index, before.stampEnd()).withBounds(next, max);
+  }
+
+  /**
+   * Moves the sequence to {@code next} or to its floor, and makes all blocks invalid. A maximum
+   * below the floor removes it. Otherwise a backup would make a mistaken raise permanent.
+   */
+  private static Sequence forced(Sequence before, long next, long max, long index) {
+    long floor = before.floor() > max + 1 ? 0 : before.floor();
+    long first = Math.max(next, floor);
+    return before
+        .advancedTo(first, 0, index, before.stampEnd())
+        .withBounds(Math.min(first, max), max)
+        .withFloor(floor);
+  }
+
+  /** Returns a sequence that keeps the backup's position when a change ends its leap. */
+  private static Sequence load(Draft draft, Bytes name) {
+    Sequence stored = draft.sequencesAndFences.sequence(name);
+    return draft.level >= Level.ELEVENTH && stored.hasLeaped()
+        ? stored.withFloor(stored.backupNext())
+        : stored;
   }
 
   private static void store(Draft draft, Bytes name, Sequence after) {

@@ -114,22 +114,31 @@ public record State(
     return log.keys();
   }
 
+  /** Whether a snapshot of this state has its users and roles. */
+  public boolean supportsUsers() {
+    return level >= Level.SECOND;
+  }
+
   /** Returns a copy of this state with the given users and roles. */
   public State with(AccessState changed) {
-    return with(changed, log, tree);
+    return with(changed, members, log, tree);
+  }
+
+  public State with(MemberTable changed) {
+    return with(access, changed, log, tree);
   }
 
   /** Returns this state with a part of its history. Only readers may get it. */
   public State with(EventLog part) {
-    return with(access, part, tree);
+    return with(access, members, part, tree);
   }
 
   /** Returns this state without the keys, the znodes and the history. Only readers may get it. */
   public State unloaded() {
-    return with(access, log.unloaded(), tree.unloaded());
+    return with(access, members, log.unloaded(), tree.unloaded());
   }
 
-  private State with(AccessState newAccess, EventLog newLog, Tree newTree) {
+  private State with(AccessState newAccess, MemberTable newMembers, EventLog newLog, Tree newTree) {
     return new State(
         appliedIndex,
         clusterTimeMillis,
@@ -144,7 +153,7 @@ public record State(
         workers,
         latchesAndPeriods,
         shards,
-        members,
+        newMembers,
         newAccess,
         backups,
         newTree,

@@ -7,6 +7,7 @@ import io.lockstep.kv.command.Failure.NameInUse;
 import io.lockstep.kv.command.Failure.NameNotFound;
 import io.lockstep.kv.command.Failure.PoolExhausted;
 import io.lockstep.kv.command.Failure.SizeDiffers;
+import io.lockstep.kv.command.IdLayout;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
@@ -31,9 +32,9 @@ import java.util.List;
  * lease is alive.
  *
  * <p>Holders put timestamps into the ids that they generate. From {@link Level#TENTH} on, the grant
- * and each renewal record a limit for these, and the next holder begins above it. The limit is one
- * TTL after the number's time, which follows the cluster's wall time but never goes back. So no
- * clock of a client affects it.
+ * and each renewal record a limit for these, and the next holder begins above it. The limit is
+ * {@link #reach} after the number's time, which follows the cluster's wall time but never goes
+ * back. So no clock of a client affects it.
  */
 final class WorkerCommands {
   /** How many free numbers a request examines for one whose limit has passed. */
@@ -53,6 +54,10 @@ final class WorkerCommands {
     if (pool.bits() != request.bits()) {
       return new SizeDiffers(request.bits(), pool.bits());
     }
+    IdLayout stored = pool.layout();
+    if (stored != null && request.layout() != null && !stored.equals(request.layout())) {
+      return new Failure.LayoutDiffers(stored);
+    }
     WorkerPool current = endQuarantines(draft, request.name(), pool);
     int number = current.leastFree();
     if (number < 0) {
@@ -65,7 +70,16 @@ final class WorkerCommands {
     }
     long growth = WorkerTable.growth(request.name(), current, number) + Lease.WEIGHT_BYTES;
     refusal = draft.growthRefusal(growth);
-    return refusal == null ? grant(draft, request, current, number) : refusal;
+    return refusal == null
+        ? grant(draft, request, stored == null ? current.with(request.layout()) : current, number)
+        : refusal;
+  }
+
+  /** How far a new limit lies ahead. A restore must know that for the leases that it lacks. */
+  private static long reach(Draft draft, Lease lease) {
+    return draft.level >= Level.ELEVENTH
+        ? Math.min(lease.ttlMillis(), WorkerPool.LIMIT_AHEAD_MILLIS_MAX)
+        : lease.ttlMillis();
   }
 
   /** A clock that is behind the last restore must not make a holder wait until it gets there. */
@@ -115,7 +129,7 @@ final class WorkerCommands {
     long wall = wallMillis(draft, request);
     long wallMax = before == null ? wall : Math.max(wall, before.wallMillisMax(draft.now));
     long earlierLimit = before == null ? firstLimit(draft) : before.limitMillis();
-    long limit = draft.level >= Level.TENTH ? wallMax + lease.ttlMillis() : 0;
+    long limit = draft.level >= Level.TENTH ? wallMax + reach(draft, lease) : 0;
     long term = draft.wallMillis > 0 ? draft.term : 0;
     Slot slot = new Slot(id, wallMax, draft.now, 0, Math.max(earlierLimit, limit), term);
     draft.workers = draft.workers.put(request.name(), pool, number, slot);
@@ -130,13 +144,13 @@ final class WorkerCommands {
     return held == null
         ? 0
         : draft.workers.pool(held.pool(), 0).slots().require(held.number()).wallMillisMax()
-            + lease.ttlMillis();
+            + reach(draft, lease);
   }
 
   /**
    * Records the cluster's wall time and the limit when the lease of a worker id is renewed,
    * released or revoked. Does nothing for other leases. The limit also rises at the end, which
-   * covers a holder that ignores it, as long as its clock is less than one TTL ahead.
+   * covers a holder that ignores it, as long as its clock is less than {@link #reach} ahead.
    *
    * <p>Below {@link Level#TENTH}, only a new term sets the limit: the holder may have generated ids
    * while there was no leader. Neither clock bounds those timestamps: cluster time stops without a
@@ -154,7 +168,7 @@ final class WorkerCommands {
     long leaderless = before.term() == draft.term ? 0 : before.wallMillisMax() + lease.ttlMillis();
     long wallMax = Math.max(draft.wallMillis, before.wallMillisMax(draft.now));
     long limit =
-        Math.max(before.limitMillis(), hasLimits ? wallMax + lease.ttlMillis() : leaderless);
+        Math.max(before.limitMillis(), hasLimits ? wallMax + reach(draft, lease) : leaderless);
     Slot after = new Slot(lease.id(), wallMax, draft.now, 0, limit, draft.term);
     draft.workers = draft.workers.put(held.pool(), pool, held.number(), after);
   }

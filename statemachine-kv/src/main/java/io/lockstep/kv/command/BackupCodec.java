@@ -17,6 +17,7 @@ public final class BackupCodec {
   static final int FAILED = 112;
   static final int SAVED = 113;
   static final int RETIRE = 114;
+  static final int CLAIM_AFTER_REVOCATION = 115;
 
   private static final List<BackupPeriod.Status> STATUSES =
       List.of(BackupPeriod.Status.CLAIMED, BackupPeriod.Status.RUNNING, BackupPeriod.Status.DONE);
@@ -25,8 +26,11 @@ public final class BackupCodec {
 
   static void write(ByteWriter out, OfBackups command) {
     switch (command) {
-      case ClaimBackup(String schedule, long every, long ttl) ->
-          out.u8(CLAIM).text(schedule).varint(every).varint(ttl);
+      case ClaimBackup(String schedule, long every, long ttl, boolean afterRevocation) ->
+          out.u8(afterRevocation ? CLAIM_AFTER_REVOCATION : CLAIM)
+              .text(schedule)
+              .varint(every)
+              .varint(ttl);
       case ReportBackup(String schedule, long token, BackupReport.Working()) ->
           out.u8(WORKING).text(schedule).varint(token);
       case ReportBackup(String schedule, long token, BackupReport.Failed failed) ->
@@ -42,7 +46,9 @@ public final class BackupCodec {
   static OfBackups read(int tag, ByteReader in) {
     String schedule = name(in);
     return switch (tag) {
-      case CLAIM -> new ClaimBackup(schedule, every(in), millis(in, BackupLimits.TTL_MILLIS_MAX));
+      case CLAIM, CLAIM_AFTER_REVOCATION ->
+          new ClaimBackup(
+              schedule, every(in), millis(in, BackupLimits.TTL_MILLIS_MAX), tag != CLAIM);
       case RETIRE -> new RetireBackups(schedule);
       default -> new ReportBackup(schedule, Fields.number(in), readReport(tag, in));
     };

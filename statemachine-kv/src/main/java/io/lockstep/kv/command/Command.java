@@ -453,14 +453,19 @@ public sealed interface Command {
   }
 
   /**
-   * Sets the next id or the maximum of a sequence, and creates the sequence if needed. A repetition
-   * changes nothing. The next id goes down only in a sequence that {@linkplain Sequence#hasLeaped
-   * has leaped}.
+   * Raises the next id or sets the maximum of a sequence, and creates the sequence if needed. A
+   * repetition changes nothing.
    *
    * @param next no later id is smaller; 0 to keep the next id
    * @param max no later id is greater; 0 to keep the maximum
+   * @param force also lowers the sequence to {@code next}, but not below its {@link
+   *     Sequence#floor}. That undoes the leap of a restore, or ends the wait
    */
-  record SetSequence(Bytes name, long next, long max) implements OfIds, Audited {}
+  record SetSequence(Bytes name, long next, long max, boolean force) implements OfIds, Audited {
+    public SetSequence(Bytes name, long next, long max) {
+      this(name, next, max, /* force= */ false);
+    }
+  }
 
   /** Raises a fence to {@code token}, unless the fence has seen a greater token. */
   record AdvanceFence(Bytes name, long token) implements OfIds {}
@@ -472,9 +477,15 @@ public sealed interface Command {
    * @param bits the pool has 2 to the power of {@code bits} numbers
    * @param nonce a random number from the proposing node
    * @param wallMillis 0; in entries of earlier releases, the wall clock of the receiving node
+   * @param layout that of the holder's ids, which the pool adopts or compares; null if unknown
    */
-  record LeaseWorkerId(Bytes name, int bits, long ttlMillis, long nonce, long wallMillis)
-      implements OfIds {}
+  record LeaseWorkerId(
+      Bytes name, int bits, long ttlMillis, long nonce, long wallMillis, @Nullable IdLayout layout)
+      implements OfIds {
+    public LeaseWorkerId(Bytes name, int bits, long ttlMillis, long nonce, long wallMillis) {
+      this(name, bits, ttlMillis, nonce, wallMillis, /* layout= */ null);
+    }
+  }
 
   /**
    * Removes a pool of worker ids. Refused while one of its numbers is leased, or is in quarantine
@@ -538,8 +549,18 @@ public sealed interface Command {
   /** Commands for a schedule of backups. Its name must pass {@link BackupLimits#isName}. */
   sealed interface OfBackups extends Command {}
 
-  /** Claims the backup of the present period. Creates the schedule, or sets its period. */
-  record ClaimBackup(String schedule, long everyMillis, long ttlMillis) implements OfBackups {}
+  /**
+   * Claims the backup of the present period. Creates the schedule, or sets its period.
+   *
+   * @param afterRevocation claims a further backup of a period that has one, if rights were taken
+   *     away since
+   */
+  record ClaimBackup(String schedule, long everyMillis, long ttlMillis, boolean afterRevocation)
+      implements OfBackups {
+    public ClaimBackup(String schedule, long everyMillis, long ttlMillis) {
+      this(schedule, everyMillis, ttlMillis, /* afterRevocation= */ false);
+    }
+  }
 
   /** Renews or ends the claim with this token, and records its outcome. */
   record ReportBackup(String schedule, long token, BackupReport report) implements OfBackups {}

@@ -208,7 +208,7 @@ final class CommandCodec {
     if (tag >= ShardCodec.FIRST_COMMAND) {
       return ShardCodec.readCommand(tag, in);
     }
-    if (tag >= BackupCodec.CLAIM && tag <= BackupCodec.RETIRE) {
+    if (tag >= BackupCodec.CLAIM && tag <= BackupCodec.CLAIM_AFTER_REVOCATION) {
       return BackupCodec.read(tag, in);
     }
     return tag < LatchOnceCodec.FIRST_TAG

@@ -234,9 +234,11 @@ public record CommandTraits(
           row(3, FIRST, SERVICE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.TakeIds c -> row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, c, PLAIN);
       case Command.SetSequence c ->
-          row(20, TENTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c);
-      case Command.LeaseWorkerId _ ->
-          row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
+          row(20, TENTH, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, c)
+              .from(ELEVENTH, c.force());
+      case Command.LeaseWorkerId c ->
+          row(3, FIRST, IDS, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
+              .from(ELEVENTH, c.layout() != null);
       case Command.AdvanceFence _ ->
           row(3, FIRST, WRITE, GROWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.RemovePool _ ->
@@ -265,7 +267,10 @@ public record CommandTraits(
 
   private static CommandTraits ofBackups(Command.OfBackups command) {
     return switch (command) {
-      case Command.ClaimBackup _, Command.ReportBackup _ ->
+      case Command.ClaimBackup c ->
+          row(15, FIFTH, RENEW, RENEWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN)
+              .from(ELEVENTH, c.afterRevocation());
+      case Command.ReportBackup _ ->
           row(15, FIFTH, RENEW, RENEWS, BY_MODE, NO_OWNER, REFUSED, DIRECT, PLAIN);
       case Command.RetireBackups c -> administers(c, 15, FIFTH);
     };

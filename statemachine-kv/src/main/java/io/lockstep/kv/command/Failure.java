@@ -282,6 +282,9 @@ public sealed interface Failure extends Result {
    */
   record SizeDiffers(long given, long stored) implements OfPrimitives {}
 
+  /** The holders of the pool use the layout {@code stored}, and the request names another. */
+  record LayoutDiffers(IdLayout stored) implements OfPrimitives {}
+
   /**
    * All numbers of the pool are leased, or are in quarantine after their lease expired.
    *

@@ -219,6 +219,7 @@ final class FailureCodec {
       case 201 -> new Failure.ExpiryBacklog();
       case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185, 186, 187, 188, 189, 190, 191 ->
           IdResultCodec.readFailure(tag, in);
+      case IdResultCodec.LAYOUT_DIFFERS -> IdResultCodec.readFailure(tag, in);
       case 220, 221, 222, 223, 224, 225, 226 -> ShardCodec.readFailure(tag, in);
       default -> throw new Malformed("unknown result " + tag);
     };

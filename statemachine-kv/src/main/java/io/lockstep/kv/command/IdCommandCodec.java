@@ -11,6 +11,7 @@ import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of commands for sequences, fences and worker ids within {@link CommandCodec}: tags
@@ -19,6 +20,9 @@ import io.lockstep.raft.bytes.Bytes;
 final class IdCommandCodec {
   static final int FIRST_TAG = 64;
   static final long TOKEN_MAX = 1L << 53;
+
+  private static final int LEASE_WITH_LAYOUT = 71;
+  private static final int FORCE_SEQUENCE = 72;
 
   private IdCommandCodec() {}
 
@@ -39,16 +43,18 @@ final class IdCommandCodec {
               .varint(take.first())
               .varint(take.stampFirst());
       case AdvanceFence(Bytes name, long token) -> out.u8(66).bytes(name).varint(token);
-      case LeaseWorkerId lease ->
-          out.u8(67)
-              .bytes(lease.name())
-              .u8(lease.bits())
-              .varint(lease.ttlMillis())
-              .i64(lease.nonce())
-              .varint(lease.wallMillis());
+      case LeaseWorkerId lease -> {
+        IdLayout layout = lease.layout();
+        (layout == null ? out.u8(67) : layout.writeTo(out.u8(LEASE_WITH_LAYOUT)))
+            .bytes(lease.name())
+            .u8(lease.bits())
+            .varint(lease.ttlMillis())
+            .i64(lease.nonce())
+            .varint(lease.wallMillis());
+      }
       case RemovePool(Bytes name) -> out.u8(68).bytes(name);
-      case SetSequence(Bytes name, long next, long max) ->
-          out.u8(70).bytes(name).varint(next).varint(max);
+      case SetSequence(Bytes name, long next, long max, boolean force) ->
+          out.u8(force ? FORCE_SEQUENCE : 70).bytes(name).varint(next).varint(max);
     }
   }
 
@@ -57,13 +63,10 @@ final class IdCommandCodec {
       case 64 -> readReserve(in);
       case 65 -> readTake(in);
       case 66 -> readAdvance(in);
-      case 67 -> readLeaseWorkerId(in);
+      case 67 -> readLeaseWorkerId(in, null);
+      case LEASE_WITH_LAYOUT -> readLeaseWorkerId(in, IdLayout.read(in));
       case 68 -> new RemovePool(in.bytes());
-      case 70 ->
-          new SetSequence(
-              in.bytes(),
-              FieldCodec.number(in, Sequence.NO_MAX),
-              FieldCodec.number(in, Sequence.NO_MAX));
+      case 70, FORCE_SEQUENCE -> readSet(in, tag == FORCE_SEQUENCE);
       default -> throw new Malformed("unknown command " + tag);
     };
   }
@@ -97,7 +100,16 @@ final class IdCommandCodec {
     return advance;
   }
 
-  private static LeaseWorkerId readLeaseWorkerId(ByteReader in) {
+  private static SetSequence readSet(ByteReader in, boolean force) {
+    Bytes name = in.bytes();
+    long next = FieldCodec.number(in, Sequence.NO_MAX);
+    if (force && next == 0) {
+      throw new Malformed("a sequence is forced without a next id");
+    }
+    return new SetSequence(name, next, FieldCodec.number(in, Sequence.NO_MAX), force);
+  }
+
+  private static LeaseWorkerId readLeaseWorkerId(ByteReader in, @Nullable IdLayout layout) {
     Bytes name = in.bytes();
     int bits = in.u8();
     if (bits < 1 || bits > Limits.WORKER_ID_BITS_MAX) {
@@ -108,7 +120,8 @@ final class IdCommandCodec {
         bits,
         FieldCodec.millis(in),
         in.i64(),
-        FieldCodec.number(in, Request.WALL_MILLIS_MAX));
+        FieldCodec.number(in, Request.WALL_MILLIS_MAX),
+        layout);
   }
 
   private static long number(ByteReader in) {

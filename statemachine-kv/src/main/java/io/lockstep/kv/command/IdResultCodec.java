@@ -28,6 +28,8 @@ import java.util.List;
  * {@link ResultCodec}, the tags of successes start at 160 and the tags of failures at 176.
  */
 final class IdResultCodec {
+  static final int LAYOUT_DIFFERS = 203;
+
   /** The position is the code. */
   private static final List<Kind> BOUNDS =
       List.of(Kind.NEXT_ABOVE_MAX, Kind.NEXT_BELOW_BACKUP, Kind.MAX_BELOW_RESERVED);
@@ -76,6 +78,7 @@ final class IdResultCodec {
           out.u8(191).u8(BOUNDS.indexOf(beyond.kind())).varint(beyond.bound());
       case StaleFence(long given, long current) -> out.u8(177).varint(given).varint(current);
       case SizeDiffers(long given, long stored) -> out.u8(178).varint(given).varint(stored);
+      case Failure.LayoutDiffers(IdLayout stored) -> stored.writeTo(out.u8(LAYOUT_DIFFERS));
       case PoolExhausted(long limit, long retry) -> out.u8(179).varint(limit).varint(retry);
       case LatchNotFound() -> out.u8(180);
       case PeriodRunning(long token, long expiresIn, long due) ->
@@ -161,6 +164,7 @@ final class IdResultCodec {
       case 191 -> readBound(in);
       case 177 -> new StaleFence(in.varint(), in.varint());
       case 178 -> new SizeDiffers(in.varint(), in.varint());
+      case LAYOUT_DIFFERS -> new Failure.LayoutDiffers(IdLayout.read(in));
       case 179 -> new PoolExhausted(in.varint(), in.varint());
       case 180 -> new LatchNotFound();
       case 181 -> readRunning(in, 0);

@@ -19,8 +19,11 @@ import io.lockstep.kv.map.Digest;
  * @param min the last next id that an administrator has set; 0 for none. No valid block has a
  *     smaller id
  * @param max the greatest id that the sequence may return; {@link #NO_MAX} by default
+ * @param floor the {@link #backupNext} of the last restore, which outlasts the first use from
+ *     {@link Level#ELEVENTH} on; 0 for none. A forced change lowers the sequence no further
  */
-public record Sequence(long next, long owner, long since, long stampEnd, long min, long max) {
+public record Sequence(
+    long next, long owner, long since, long stampEnd, long min, long max, long floor) {
   /** All ids and stamps are less than this. Part of the format. */
   public static final long END = 1L << 60;
 
@@ -41,17 +44,25 @@ public record Sequence(long next, long owner, long since, long stampEnd, long mi
 
   /** A sequence without bounds. */
   public Sequence(long next, long owner, long since, long stampEnd) {
-    this(next, owner, since, stampEnd, 0, NO_MAX);
+    this(next, owner, since, stampEnd, /* min= */ 0, NO_MAX, /* floor= */ 0);
   }
 
   /** Returns a sequence with the same bounds after a reservation, or after ids were taken. */
   public Sequence advancedTo(long newNext, long newOwner, long newSince, long newStampEnd) {
-    return new Sequence(newNext, newOwner, newSince, newStampEnd, min, max);
+    return new Sequence(newNext, newOwner, newSince, newStampEnd, min, max, floor);
+  }
+
+  public Sequence withBounds(long newMin, long newMax) {
+    return new Sequence(next, owner, since, stampEnd, newMin, newMax, floor);
+  }
+
+  public Sequence withFloor(long newFloor) {
+    return new Sequence(next, owner, since, stampEnd, min, max, newFloor);
   }
 
   /** Returns this sequence after a restore, whose first state has the log index {@code index}. */
   public Sequence leapedTo(long newNext, long index, long newStampEnd) {
-    return advancedTo(newNext, hasLeaped() ? owner : -2 * next, index, newStampEnd);
+    return advancedTo(newNext, hasLeaped() ? owner : -2 * next, index, newStampEnd).withFloor(0);
   }
 
   /** Whether a restore has moved {@link #next}, and the sequence has not been used since. */
@@ -59,10 +70,7 @@ public record Sequence(long next, long owner, long since, long stampEnd, long mi
     return owner < 0 && owner % 2 == 0;
   }
 
-  /**
-   * The next id before the leap; 0 unless the sequence {@link #hasLeaped}. An administrator can
-   * lower the next id down to this one.
-   */
+  /** The next id before the leap; 0 unless the sequence {@link #hasLeaped}. */
   public long backupNext() {
     return hasLeaped() ? owner / -2 : 0;
   }
@@ -89,6 +97,7 @@ public record Sequence(long next, long owner, long since, long stampEnd, long mi
   /** The bounds are added only if they were set, so that earlier releases compute the same hash. */
   public long digest() {
     Digest digest = new Digest(next).add(owner).add(since).add(stampEnd);
-    return (min > 0 || hasMax() ? digest.add(min).add(max) : digest).value();
+    Digest bounded = min > 0 || hasMax() ? digest.add(min).add(max) : digest;
+    return (floor > 0 ? bounded.add(floor) : bounded).value();
   }
 }

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param claim the last claim, unless its holder has ended it
  * @param last the last good backup
  * @param failure the last failure, also if a good backup has followed
+ * @param revocations the changes that have taken rights away, and that no backup has yet
  */
 public record BackupSchedule(
     long everyMillis,
     Moment since,
     @Nullable Claim claim,
     @Nullable Backup last,
-    @Nullable FailedAttempt failure) {
+    @Nullable FailedAttempt failure,
+    @Nullable Revocations revocations) {
   /** No schedules, by name. */
   public static final OrderedMap<String, BackupSchedule> NONE =
       OrderedMap.natural((name, schedule) -> schedule.digest(name));
@@ -66,26 +68,56 @@ public record BackupSchedule(
     }
   }
 
+  /**
+   * A burst of changes that have taken rights away. Its times are cluster times.
+   *
+   * @param lastIndex the log index of the last change
+   */
+  public record Revocations(long firstMillis, long lastMillis, long lastIndex) {
+    /** A pause of this length ends a burst. */
+    private static final long QUIET_MILLIS = 10_000;
+
+    private static final long BURST_MILLIS_MAX = 300_000;
+
+    /** The time from which a scheduler may take the backup of these changes. */
+    public long dueMillis() {
+      return Math.min(lastMillis + QUIET_MILLIS, firstMillis + BURST_MILLIS_MAX);
+    }
+  }
+
   /** The start of the period that contains this time. */
   public static long periodOf(long wallMillis, long everyMillis) {
     return wallMillis - Math.floorMod(wallMillis, everyMillis);
   }
 
   public BackupSchedule with(@Nullable Claim changed) {
-    return new BackupSchedule(everyMillis, since, changed, last, failure);
+    return new BackupSchedule(everyMillis, since, changed, last, failure, revocations);
   }
 
   public BackupSchedule with(FailedAttempt changed) {
-    return new BackupSchedule(everyMillis, since, claim, last, changed);
+    return new BackupSchedule(everyMillis, since, claim, last, changed, revocations);
   }
 
   public BackupSchedule withEvery(long changedMillis) {
-    return new BackupSchedule(changedMillis, since, claim, last, failure);
+    return new BackupSchedule(changedMillis, since, claim, last, failure, revocations);
+  }
+
+  /** Returns this schedule after the entry with this index has taken rights away. */
+  public BackupSchedule withRevocation(long clusterMillis, long index) {
+    long first = revocations == null ? clusterMillis : revocations.firstMillis();
+    return new BackupSchedule(
+        everyMillis, since, claim, last, failure, new Revocations(first, clusterMillis, index));
   }
 
   /** A schedule without a claim, a backup or a failure. */
   public static BackupSchedule unused(long everyMillis, Moment since) {
-    return new BackupSchedule(everyMillis, since, null, null, null);
+    return new BackupSchedule(
+        everyMillis,
+        since,
+        /* claim= */ null,
+        /* last= */ null,
+        /* failure= */ null,
+        /* revocations= */ null);
   }
 
   /** The schedule in a restored cluster, which has no backup of its own yet. */
@@ -128,6 +160,9 @@ public record BackupSchedule(
 
   private long digest(String name) {
     Digest digest = new Digest(everyMillis).add(name).add(since.digest());
+    if (revocations != null) {
+      digest.add(revocations.firstMillis).add(revocations.lastMillis).add(revocations.lastIndex);
+    }
     return digest
         .add(claim == null ? 0 : claim.digest())
         .add(last == null ? 0 : last.digest())

@@ -15,7 +15,7 @@ import java.io.IOException;
 /**
  * The encoding of a {@link SequenceFenceTable} in snapshots: the sequences by name, the fences by
  * name, and the {@link FirstValues} for sequences and fences that do not exist yet. From level 10
- * on, a sequence ends with its bounds.
+ * on, a sequence ends with its bounds, and from level 11 on with its floor.
  */
 public final class SequenceFenceTableCodec {
   private SequenceFenceTableCodec() {}
@@ -29,6 +29,9 @@ public final class SequenceFenceTableCodec {
       item.i64(sequence.owner()).varint(sequence.since()).varint(sequence.stampEnd());
       if (level >= Level.TENTH) {
         item.varint(sequence.min()).varint(Sequence.NO_MAX - sequence.max());
+      }
+      if (level >= Level.ELEVENTH) {
+        item.varint(sequence.floor());
       }
       out.end();
     }
@@ -77,7 +80,8 @@ public final class SequenceFenceTableCodec {
     }
     long min = FieldCodec.number(in, Sequence.NO_MAX);
     long max = Sequence.NO_MAX - FieldCodec.number(in, Sequence.NO_MAX - 1);
-    return new Sequence(next, owner, since, stampEnd, min, max);
+    long floor = level >= Level.ELEVENTH ? FieldCodec.number(in, Sequence.END) : 0;
+    return new Sequence(next, owner, since, stampEnd, min, max, floor);
   }
 
   private static FirstValues readFirstValues(ByteReader in) {

@@ -1,5 +1,6 @@
 package io.lockstep.kv.primitive;
 
+import io.lockstep.kv.command.IdLayout;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.OrderedMap;
@@ -14,23 +15,28 @@ import org.jspecify.annotations.Nullable;
  * on the timestamps that its holders may have put into the ids they generated.
  *
  * @param bits the pool has 2^{@code bits} worker ids, numbered from 0
+ * @param layout that of the holders' ids; null until a holder names it
  * @param slots the worker ids that were ever leased; their numbers are consecutive, starting at 0
  * @param reserved the worker ids in quarantine, sorted by the time at which the quarantine ends
  * @param free the worker ids that were leased before and can be leased again
  */
 public record WorkerPool(
     int bits,
+    @Nullable IdLayout layout,
     OrderedMap<Integer, Slot> slots,
     OrderedMap<Reservation, Integer> reserved,
     OrderedMap<Integer, Boolean> free) {
   /** How many bytes a worker id counts against the quota once it has been leased. */
   public static final long WEIGHT_BYTES = 200;
 
+  /** How far a limit lies ahead at most, from {@link io.lockstep.kv.command.Level#ELEVENTH} on. */
+  public static final long LIMIT_AHEAD_MILLIS_MAX = 30_000;
+
   /**
-   * How far after the time of a restore the limits may lie that the backup lacks: a TTL of 30 s,
-   * and 30 s by which the clocks differ.
+   * How far after the time of a restore the limits may lie that the backup lacks, if the clocks
+   * differ by up to 30 s.
    */
-  public static final long LOST_LIMITS_MILLIS = 60_000;
+  public static final long LOST_LIMITS_MILLIS = LIMIT_AHEAD_MILLIS_MAX + 30_000;
 
   /**
    * The state of a worker id that has been leased at least once.
@@ -100,6 +106,7 @@ public record WorkerPool(
   static WorkerPool unused(int bits) {
     return new WorkerPool(
         bits,
+        /* layout= */ null,
         OrderedMap.natural((number, slot) -> slot.digest(number)),
         OrderedMap.natural((reservation, number) -> 0),
         OrderedMap.natural((number, isFree) -> 0));
@@ -134,7 +141,11 @@ public record WorkerPool(
     int number = ended.number();
     Slot after = slots.require(number).free(0);
     return new WorkerPool(
-        bits, slots.put(number, after), reserved.remove(ended), free.put(number, true));
+        bits, layout, slots.put(number, after), reserved.remove(ended), free.put(number, true));
+  }
+
+  public WorkerPool with(@Nullable IdLayout newLayout) {
+    return new WorkerPool(bits, newLayout, slots, reserved, free);
   }
 
   /** Replaces the slot of a worker id. */
@@ -143,6 +154,7 @@ public record WorkerPool(
     boolean isFree = slot.lease == null && !inQuarantine;
     return new WorkerPool(
         bits,
+        layout,
         slots.put(number, slot),
         inQuarantine
             ? reserved.put(new Reservation(slot.reservedUntilMillis, number), number)
@@ -151,6 +163,8 @@ public record WorkerPool(
   }
 
   long digest() {
-    return new Digest(bits).add(slots.digest()).value();
+    Digest digest = new Digest(bits).add(slots.digest());
+    return (layout == null ? digest : digest.add(layout.epochMillis()).add(layout.counterBits()))
+        .value();
   }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.kv.primitive;
 
 import io.lockstep.kv.command.Fields;
+import io.lockstep.kv.command.IdLayout;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.primitive.WorkerPool.Slot;
@@ -14,7 +15,7 @@ import java.io.IOException;
 
 /**
  * The encoding of a {@link WorkerTable} in snapshots: its pools by name, each followed by its slots
- * in the order of their worker ids.
+ * in the order of their worker ids. The item of a pool ends with its layout, if it has one.
  */
 public final class WorkerTableCodec {
   private WorkerTableCodec() {}
@@ -24,7 +25,11 @@ public final class WorkerTableCodec {
     var pools = table.pools();
     for (var next = pools.next(); next != null; next = pools.next()) {
       WorkerPool pool = next.value();
-      out.begin().bytes(next.key()).u8(pool.bits()).varint(pool.slots().size());
+      ByteWriter head = out.begin().bytes(next.key()).u8(pool.bits()).varint(pool.slots().size());
+      IdLayout layout = pool.layout();
+      if (layout != null) {
+        layout.writeTo(head);
+      }
       out.end();
       var slots = pool.slots().cursor();
       for (Slot slot = slots.nextValue(); slot != null; slot = slots.nextValue()) {
@@ -46,6 +51,7 @@ public final class WorkerTableCodec {
       name = Fields.ascending(name, Fields.name(head));
       int bits = head.u8();
       long count = Fields.number(head);
+      IdLayout layout = head.remaining() > 0 ? IdLayout.read(head) : null;
       head.end();
       if (bits < 1 || bits > Limits.WORKER_ID_BITS_MAX || count < 1 || count > 1L << bits) {
         throw new Malformed("a pool of " + bits + " bits has " + count + " worker ids");
@@ -58,7 +64,7 @@ public final class WorkerTableCodec {
         if (lease != null && table.heldBy(lease) != null) {
           throw new Malformed("a lease has two worker ids");
         }
-        table = table.put(name, table.pool(name, bits), number, slot);
+        table = table.put(name, table.pool(name, bits).with(layout), number, slot);
       }
     }
     return table;

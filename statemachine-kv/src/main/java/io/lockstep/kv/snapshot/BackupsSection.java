@@ -10,6 +10,7 @@ import io.lockstep.kv.primitive.BackupSchedule.Backup;
 import io.lockstep.kv.primitive.BackupSchedule.Claim;
 import io.lockstep.kv.primitive.BackupSchedule.FailedAttempt;
 import io.lockstep.kv.primitive.BackupSchedule.Moment;
+import io.lockstep.kv.primitive.BackupSchedule.Revocations;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.spi.ItemReader;
@@ -47,6 +48,11 @@ final class BackupsSection {
     if (failure != null) {
       out.varint(failure.token()).varint(failure.wallMillis()).text(failure.reason());
     }
+    Revocations revocations = schedule.revocations(); // Always null below level 11.
+    if (revocations != null) {
+      out.varint(revocations.firstMillis()).varint(revocations.lastMillis());
+      out.varint(revocations.lastIndex());
+    }
   }
 
   private static void writeMoment(ByteWriter out, Moment moment) {
@@ -73,6 +79,9 @@ final class BackupsSection {
         in.bool() ? new Backup(Fields.number(in), Fields.number(in), FieldCodec.text(in)) : null,
         in.bool()
             ? new FailedAttempt(Fields.number(in), Fields.number(in), FieldCodec.text(in))
+            : null,
+        in.remaining() > 0
+            ? new Revocations(Fields.number(in), Fields.number(in), Fields.number(in))
             : null);
   }
 

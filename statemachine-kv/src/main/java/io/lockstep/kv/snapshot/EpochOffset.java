@@ -23,8 +23,11 @@ public final class EpochOffset {
   /** The assumed rate of revisions. It reaches {@link #END} in the year 2255. */
   private static final long REVISIONS_PER_MILLI = 1_000;
 
-  /** A sequence may use this many ids in the time of one revision. That lasts until 2112. */
-  private static final long IDS_PER_REVISION = 256;
+  /**
+   * Release 0.10 let ids leap to this many times the revision. A sequence from {@link #END} on may
+   * have got there, and must pass each such leap. That lasts until 2112.
+   */
+  private static final long LARGE_IDS_PER_REVISION = 256;
 
   /** 1 January 2025. No state is older, even if it does not contain its time. */
   private static final long EARLIEST_MILLIS = 1_735_689_600_000L;
@@ -110,9 +113,20 @@ public final class EpochOffset {
     return (before.appliedIndex() / BLOCK + 2 + others) * BLOCK;
   }
 
-  /** Moves the next id of a sequence into the epoch; {@link Sequence#END} if none is left. */
+  /**
+   * Moves the next id of a sequence into the epoch; {@link Sequence#END} if none is left. Ids
+   * follow the clock as revisions do, so that JSON numbers represent them exactly.
+   */
   long id(long next) {
-    return Math.min(Sequence.END, moved(next, IDS_PER_REVISION));
+    return Math.min(Sequence.END, moved(next, next < END ? 1 : LARGE_IDS_PER_REVISION));
+  }
+
+  /**
+   * Moves the first id of the sequences that the state lacks. If that id is above {@link #END}, the
+   * ids of such sequences are too, and the new ones never reach them.
+   */
+  long firstId(long first) {
+    return id(first < END ? first : 1);
   }
 
   /** Moves the next stamp of a sequence into the epoch; {@link Sequence#END} if none is left. */

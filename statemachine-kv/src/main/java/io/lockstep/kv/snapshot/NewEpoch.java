@@ -393,7 +393,8 @@ public final class NewEpoch {
     FirstValues known = before.sequencesAndFences().firstValues();
     SequenceFenceTable ids =
         SequenceFenceTable.EMPTY.withFirstValues(
-            new FirstValues(offset.id(known.id()), offset.stamp(known.stamp()), offset.revision()));
+            new FirstValues(
+                offset.firstId(known.id()), offset.stamp(known.stamp()), offset.revision()));
     var sequences = before.sequencesAndFences().sequences();
     for (var next = sequences.next(); next != null; next = sequences.next()) {
       Sequence sequence = next.value();
@@ -423,7 +424,12 @@ public final class NewEpoch {
         long until = slot.lease() == null ? Math.max(quarantineEnd, slot.reservedUntilMillis()) : 0;
         // Term 0: no leader of the new cluster has renewed the lease yet.
         Slot after = new Slot(slot.lease(), time, now, until, limit, 0);
-        workers = workers.put(next.key(), workers.pool(next.key(), pool.bits()), number, after);
+        workers =
+            workers.put(
+                next.key(),
+                workers.pool(next.key(), pool.bits()).with(pool.layout()),
+                number,
+                after);
       }
     }
     return workers;

@@ -190,6 +190,7 @@ class ResultCodecTest {
           new Result.SequenceSet(1L << 58, 9_999, 7, true),
           new Failure.SequenceWaiting(7, 9_999),
           new Failure.SequenceBound(Failure.SequenceBound.Kind.MAX_BELOW_RESERVED, 6),
+          new Failure.LayoutDiffers(new IdLayout(-1, 12)),
           new IdsExhausted(),
           new StaleFence(47, 52),
           new WorkerLeased(LEASE, 17, 1L << 41, 0, 30_000, 29_000),

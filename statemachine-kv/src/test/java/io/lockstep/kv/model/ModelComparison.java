@@ -309,7 +309,8 @@ public final class ModelComparison {
               expected.since,
               expected.freeStamp,
               expected.min,
-              expected.max),
+              expected.max,
+              /* floor= */ 0),
           actual,
           "sequence");
     });

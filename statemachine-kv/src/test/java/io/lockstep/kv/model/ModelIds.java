@@ -47,9 +47,15 @@ public final class ModelIds {
     return switch (command) {
       case ReserveIds reserve -> reserve(reserve);
       case TakeIds take -> take(take);
-      case SetSequence set -> model.level < 10 ? new Failure.LevelTooLow(10) : set(set);
+      case SetSequence set -> {
+        int needed = set.force() ? 11 : 10;
+        yield model.level < needed ? new Failure.LevelTooLow(needed) : set(set);
+      }
       case AdvanceFence advance -> advance(advance);
-      case LeaseWorkerId lease -> model.workers.lease(lease);
+      case LeaseWorkerId lease ->
+          lease.layout() != null && model.level < 11
+              ? new Failure.LevelTooLow(11)
+              : model.workers.lease(lease);
       case RemovePool remove -> model.workers.remove(remove.name());
     };
   }
@@ -118,13 +124,13 @@ public final class ModelIds {
     boolean isNew = !sequences.containsKey(name);
     SequenceState sequence = sequences.getOrDefault(name, new SequenceState());
     long max = command.max() > 0 ? command.max() : sequence.max;
-    if (sequence.free > max + 1) {
+    if (sequence.free > max + 1 && !command.force()) {
       return new SequenceBound(SequenceBound.Kind.MAX_BELOW_RESERVED, sequence.free - 1);
     }
     if (command.next() > max) {
       return new SequenceBound(SequenceBound.Kind.NEXT_ABOVE_MAX, max);
     }
-    if (!isNew && max == sequence.max && command.next() <= sequence.min) {
+    if (!isNew && max == sequence.max && command.next() <= sequence.min && !command.force()) {
       return new SequenceSet(sequence.free, max, 0, false);
     }
     Failure refusal = model.quotaRefusal(isNew ? 200 + name.length() : 0);
@@ -133,9 +139,9 @@ public final class ModelIds {
     }
     sequences.put(name, sequence);
     sequence.max = max;
-    if (command.next() > sequence.min) {
+    if (command.next() > sequence.min || command.force()) {
       sequence.min = command.next();
-      sequence.free = Math.max(sequence.free, command.next());
+      sequence.free = command.force() ? command.next() : Math.max(sequence.free, command.next());
       sequence.owner = 0;
       sequence.since = model.index;
     }

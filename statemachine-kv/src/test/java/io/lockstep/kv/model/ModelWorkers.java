@@ -7,6 +7,7 @@ import io.lockstep.kv.command.Failure.NameInUse;
 import io.lockstep.kv.command.Failure.NameNotFound;
 import io.lockstep.kv.command.Failure.PoolExhausted;
 import io.lockstep.kv.command.Failure.SizeDiffers;
+import io.lockstep.kv.command.IdLayout;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Done;
@@ -51,6 +52,7 @@ public final class ModelWorkers {
   /** A pool, with every worker id that was ever leased, starting at 0. */
   public static final class Pool {
     public int bits;
+    IdLayout layout;
     public final List<Worker> workers = new ArrayList<>();
   }
 
@@ -71,6 +73,10 @@ public final class ModelWorkers {
     Pool pool = pools.get(command.name());
     if (pool != null && pool.bits != command.bits()) {
       return new SizeDiffers(command.bits(), pool.bits);
+    }
+    boolean compares = pool != null && pool.layout != null && command.layout() != null;
+    if (compares && !pool.layout.equals(command.layout())) {
+      return new Failure.LayoutDiffers(pool.layout);
     }
     int count = pool == null ? 0 : pool.workers.size();
     int number = 0;
@@ -117,14 +123,19 @@ public final class ModelWorkers {
     return pools.values().stream()
         .flatMap(pool -> pool.workers.stream())
         .filter(worker -> model.level >= 10 && lease.equals(worker.lease))
-        .mapToLong(worker -> worker.latestClock(model.now) + ttl)
+        .mapToLong(worker -> worker.latestClock(model.now) + reach(ttl))
         .findAny()
         .orElse(0);
+  }
+
+  private long reach(long ttl) {
+    return model.level >= 11 ? Math.min(ttl, 30_000) : ttl;
   }
 
   private Result grant(LeaseWorkerId command, int number) {
     Pool pool = pools.computeIfAbsent(command.name(), name -> new Pool());
     pool.bits = command.bits();
+    pool.layout = pool.layout == null ? command.layout() : pool.layout;
     boolean isNew = number == pool.workers.size();
     if (isNew) {
       pool.workers.add(new Worker());
@@ -153,7 +164,7 @@ public final class ModelWorkers {
           ClockReading reading = worker.clockReadings.getLast();
           if (reading.term != model.term) {
             worker.allowedUntil =
-                Math.max(worker.allowedUntil, worker.latestClock(reading.at) + ttl);
+                Math.max(worker.allowedUntil, worker.latestClock(reading.at) + reach(ttl));
           }
           worker.clockReadings.add(new ClockReading(model.wallMillis, model.now, model.term));
           worker.allowedUntil = Math.max(worker.allowedUntil, limit(lease, ttl));

@@ -312,6 +312,12 @@ public final class CommandGenerator {
     return this;
   }
 
+  /** Adds the commands and options of the tenth level, and those for ids of the eleventh. */
+  public CommandGenerator withEleventhLevel() {
+    ids.addEleventhLevel();
+    return withTenthLevel();
+  }
+
   /** Makes half of the undos steps, which need the fifth level. */
   public CommandGenerator withUndoInSteps() {
     undoesInSteps = true;

@@ -13,6 +13,7 @@ import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.SetSequence;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.IdLayout;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.IdsReserved;
 import io.lockstep.kv.command.Result.PeriodClaimed;
@@ -30,6 +31,7 @@ final class IdGenerator {
   private final SplittableRandom random;
   private @Nullable IdsReserved block;
   private long claimed;
+  private boolean eleventhLevel;
 
   /** The start of the last period that the cluster has chosen. It stands for the client's clock. */
   private long clockMillis;
@@ -58,7 +60,27 @@ final class IdGenerator {
 
   /** Returns a claim whose period comes from the client's clock, or the bounds of a sequence. */
   Command ofTenthLevel(boolean invalid) {
+    if (eleventhLevel && random.nextInt(4) == 0) {
+      return ofEleventhLevel(invalid);
+    }
     return random.nextInt(4) == 0 ? set(invalid) : claimOfInterval();
+  }
+
+  void addEleventhLevel() {
+    eleventhLevel = true;
+  }
+
+  /** Returns a forced change of a sequence, or the request for a worker id with a layout. */
+  private Command ofEleventhLevel(boolean invalid) {
+    if (random.nextBoolean()) {
+      SetSequence set = set(invalid);
+      return new SetSequence(set.name(), Math.max(1, set.next()), set.max(), /* force= */ true);
+    }
+    Bytes pool = Bytes.utf8("pool-" + random.nextInt(2));
+    IdLayout layout = new IdLayout(random.nextInt(-1, 1), /* counterBits= */ 12);
+    long ttl = random.nextInt(1_000, 60_000);
+    return new LeaseWorkerId(
+        pool, /* bits= */ 1, ttl, random.nextLong(), /* wallMillis= */ 0, layout);
   }
 
   Command next(boolean invalid) {

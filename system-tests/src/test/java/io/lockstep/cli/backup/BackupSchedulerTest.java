@@ -2,6 +2,7 @@ package io.lockstep.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.cli.backup.SimulatedMachine.Fault;
@@ -194,5 +195,25 @@ class BackupSchedulerTest extends BackupSimulation {
     pass("29m");
     assertEquals(
         first.uploaded.subList(3, 15), first.backups().stream().map(File::toPath).toList());
+  }
+
+  @Test
+  void burstOfRevocationsCausesOneBackupAndCostsNoKeptOne() throws Exception {
+    start(first, "--every=1h --keep=2");
+    pass("61m");
+    List<File> kept = first.backups();
+    for (int burst = 1; burst <= 3; burst++) {
+      for (int i = 0; i < 20; i++) {
+        cluster.revoke();
+        pass("5s");
+      }
+      pass("10m");
+      assertEquals(2 + burst, first.uploaded.size());
+      assertEquals(3, first.backups().size());
+      assertTrue(first.backups().containsAll(kept));
+      assertNull(cluster.schedule().revocations());
+    }
+    pass("30m");
+    assertEquals(List.of(kept.getLast(), first.uploaded.getLast().toFile()), first.backups());
   }
 }

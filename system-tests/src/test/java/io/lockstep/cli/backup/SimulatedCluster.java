@@ -4,6 +4,7 @@ import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.kv.TestMachine;
+import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.BackupReport;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Result;
@@ -68,8 +69,19 @@ final class SimulatedCluster {
   }
 
   private Result apply(Command command) {
-    machine.after(clock.millis() - machine.leaderWallMillis).leaderWallMillis = clock.millis();
+    followClock();
     return machine.apply(command);
+  }
+
+  private void followClock() {
+    machine.after(clock.millis() - machine.leaderWallMillis).leaderWallMillis = clock.millis();
+  }
+
+  /** Creates a user, and deletes it. */
+  void revoke() {
+    followClock();
+    machine.administer(new AccessChange.PutUser("leaver", List.of(), null));
+    machine.administer(new AccessChange.RemoveUser("leaver"));
   }
 
   BackupSchedule schedule() {
@@ -103,13 +115,19 @@ final class SimulatedCluster {
     return Json.object()
         .put("every_ms", schedule.everyMillis())
         .put("idle_ms", schedule.idleMillis(now()))
+        .put("lacks_revocation", schedule.revocations() != null)
         .put("place", schedule.last() == null ? null : schedule.last().place());
   }
 
   private Json claim(Json body) {
     BackupPeriod period =
         (BackupPeriod)
-            apply(new Command.ClaimBackup(NAME, millis(body, "every"), millis(body, "ttl")));
+            apply(
+                new Command.ClaimBackup(
+                    NAME,
+                    millis(body, "every"),
+                    millis(body, "ttl"),
+                    body.flag("after_revocation")));
     Json answer =
         Json.object()
             .put("state", period.status().name().toLowerCase(Locale.ROOT))

@@ -13,11 +13,13 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +37,7 @@ class ThreeMachinesIT {
   private static final String REPLACE = "change-members.md";
   private static final String BACK_UP = "back-up-and-restore.md";
   private static final String RESTORE = "restore.md";
+  private static final String AS_ALICE = " --certs alice --endpoints n2.example:8400";
   private static final String OWN = "own";
   private static final String EXPECTED = "#=> ";
   private static final String CURL =
@@ -77,6 +80,7 @@ class ThreeMachinesIT {
   void commandsOfThePagesWorkWhenPasted(@TempDir Path directory) throws Exception {
     Path programs = Files.createDirectory(directory.resolve("programs"));
     replacePrograms(programs, directory);
+    addShop(programs);
     try (Network network = Network.create()) {
       for (String name : List.of(OWN, "n1", "n2", "n3")) {
         start(network.add(name), directory, programs);
@@ -163,11 +167,61 @@ class ThreeMachinesIT {
     Machine own = machines.get(OWN);
     paste(BACK_UP, "## Take a backup");
     own.run(CURL + "-X PUT https://n2.example:8400/v1/kv/color -d lost");
+    own.run("lockstep/bin/lockstep id set orders --next 1001 --max 2147483647" + AS_ALICE);
+    own.run("touch open orders refused; setsid shop > /dev/null 2>&1 < /dev/null &");
+    awaitLines("orders", 5);
     machines.get("n4").run("poweroff");
     start(machines.get("n1").host, directory, programs);
     install("n1");
-    paste(RESTORE, "");
+    List<Block> runbook = blocks(RESTORE, "");
+    int sequences = runbook.indexOf(blocks(RESTORE, "## 8. Continue the sequences").getFirst());
+    paste(runbook.subList(0, sequences));
+    awaitLines("refused", 1);
+    int ordersBefore = lines("orders").size();
+    paste(runbook.subList(sequences, runbook.size()));
     assertEquals("green", own.run(CURL + "https://n3.example:8400/v1/kv/color?raw"));
+    checkShop(ordersBefore);
+  }
+
+  /** Nobody has stopped the shop, and the backup lacks its sequence. */
+  private void checkShop(int ordersBefore) {
+    awaitLines("orders", ordersBefore + 1);
+    List<String> refused = lines("refused");
+    awaitLines("orders", ordersBefore + 10);
+    machines.get(OWN).run("rm open");
+    assertEquals(refused, lines("refused"), "new order numbers fit the column");
+    List<String> orders = lines("orders");
+    assertEquals(orders.stream().distinct().toList(), orders);
+  }
+
+  private List<String> lines(String file) {
+    return machines.get(OWN).run("cat " + file).lines().toList();
+  }
+
+  private void awaitLines(String file, int count) {
+    Awaitility.await(count + " lines in " + file)
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> lines(file).size() >= count);
+  }
+
+  /** The shop's table is the file {@code orders}. Like a column of the type INT, it has 32 bits. */
+  private static void addShop(Path programs) {
+    Machine.program(
+        programs,
+        "shop",
+        """
+        while [ -e open ]; do
+          id=$(CURL-m 5 -X POST https://n2.example:8400/v1/ids/orders:next | cut -d '"' -f 4) || id=
+          if [ "$id" ] && ((id <= 2147483647)); then
+            echo "$id" >> orders
+          elif [ "$id" ]; then
+            echo "$id" >> refused
+          fi
+          sleep 0.5
+        done
+        """
+            .replace("CURL", CURL));
+    Machine.program(programs, "psql", "echo $(($(sort -n orders | tail -n 1) + 1))\n");
   }
 
   /** Loses n1 and n3, and repairs the cluster from n2. */

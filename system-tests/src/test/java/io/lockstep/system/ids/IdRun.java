@@ -124,8 +124,7 @@ final class IdRun {
     }
     cluster.isDown = downSteps > 0;
     if (nextOrder > 0 && !cluster.isDown) {
-      long ofBackup = cluster.state().sequencesAndFences().sequence(ORDERS).backupNext();
-      cluster.submit(new SetSequence(ORDERS, Math.max(nextOrder, ofBackup), 0));
+      cluster.submit(new SetSequence(ORDERS, nextOrder, 0, /* force= */ true));
       nextOrder = 0;
     }
   }

@@ -18,14 +18,18 @@ import io.lockstep.system.harness.TestNodeProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members go on running after their cluster was recovered or restored. */
 class PredecessorIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String METRIC = "lockstep_predecessor_members";
+  private static final String REFUSALS = "lockstep_peer_refused_total";
   private static final String STOP = "sudo systemctl disable --now lockstep@";
 
   @TempDir private Path directory;
@@ -123,5 +127,52 @@ class PredecessorIT {
     assertEquals("cluster-mismatch", Kv.at(old).put(key, "x").text("code"));
     assertEquals(404, Kv.at(old).get("only-new").status());
     assertEquals(201, Kv.at(successor).put(key, "x").status());
+  }
+
+  /** The id of the restored cluster does not name the old one, so only its epoch shows it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "restore"})
+  void oldMembersThatBootBesideTheirSuccessorIdleUntilItStops(String command) throws Exception {
+    try (LocalCluster old =
+        LocalCluster.started(3, Files.createDirectory(directory.resolve("a")))) {
+      Kv.at(old.leader()).write("color", "blue");
+      Path backup = directory.resolve("backup");
+      Http.download(old.leader().uri("/v1/backup"), backup, PATIENCE);
+      old.awaitEqualHashes();
+      for (TestNodeProcess node : old.nodes) {
+        node.kill9();
+      }
+      TestNodeProcess survivor = old.nodes.get(1);
+      List<TestNodeProcess> lost = old.except(survivor);
+      Path place = Files.createDirectory(directory.resolve("b"));
+      TestNodeProcess successor = old.layOut(survivor.id, place, survivor.peerPort).alone();
+      Path source = command.equals("recover") ? survivor.data : backup;
+      Launcher.run(0, command, source.toString(), "--id=n2", "--data=" + successor.data);
+      successor.start().awaitReady(PATIENCE);
+
+      for (TestNodeProcess node : lost) {
+        node.start();
+      }
+      for (TestNodeProcess node : lost) {
+        Awaitility.await("a refusal of stale reads")
+            .atMost(PATIENCE)
+            .until(
+                () -> Kv.at(node).get("color?consistency=stale").body(),
+                body -> body.contains("has replaced"));
+      }
+      // Each node dials the successor about once a second, and campaigns at least as often.
+      long dials = Figures.of(successor, REFUSALS);
+      Awaitility.await().atMost(PATIENCE).until(() -> Figures.of(successor, REFUSALS) > dials + 20);
+      for (TestNodeProcess node : lost) {
+        assertEquals(
+            503, Http.send("POST", node.uri("/v1/locks/l:acquire"), "{}", PATIENCE).status());
+      }
+
+      successor.kill9();
+      for (TestNodeProcess node : lost) {
+        node.awaitReady(PATIENCE);
+        assertEquals("blue", Kv.at(node).get("color?raw").body());
+      }
+    }
   }
 }

@@ -67,8 +67,8 @@ final class ClusterWarnings {
       warnings.add(
           Text.count(waiting, "sequence")
               + " cannot leap within the maximum after a restore, and will give no ids. See"
-              + " 'lockstep id list', and run 'lockstep id set NAME --next ID' with the next unused"
-              + " id of your database.");
+              + " 'lockstep id list', and run 'lockstep id set NAME --next ID --force' with the"
+              + " next unused id of your database.");
     }
     long nearMax = state.number("sequences_near_max", 0);
     if (nearMax > 0) {

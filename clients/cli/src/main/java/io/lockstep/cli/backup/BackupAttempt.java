@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /** One attempt at the backup of a period: downloads, verifies, uploads, prunes and reports. */
 final class BackupAttempt {
@@ -25,6 +26,13 @@ final class BackupAttempt {
   private final Path directory;
   private final BackupFolder folder;
   private final Instant period;
+
+  /**
+   * The backups that revocations have caused. They have their own names and no share in {@code
+   * --keep}, so that they replace no backup of a period.
+   */
+  private final BackupFolder revocations;
+
   private DiskReserve reserve;
   private long written;
 
@@ -34,8 +42,14 @@ final class BackupAttempt {
     this.output = output;
     this.claimed = claimed;
     this.directory = CallerBytes.path(target.directory());
-    this.folder = new BackupFolder(directory, plan.name(), claimed.cluster());
-    this.period = plan.periodOf(claimed.time());
+    this.revocations = new BackupFolder(directory, plan.name() + ".revocation", claimed.cluster());
+    if (claimed.isAfterRevocation()) {
+      this.folder = revocations;
+      this.period = claimed.time().truncatedTo(ChronoUnit.SECONDS);
+    } else {
+      this.folder = new BackupFolder(directory, plan.name(), claimed.cluster());
+      this.period = plan.periodOf(claimed.time());
+    }
     this.reserve = target.reserve();
   }
 
@@ -151,7 +165,17 @@ final class BackupAttempt {
   /** The new backup is good, also if an old one cannot be deleted. */
   private void prune() {
     try {
-      folder.prune(target.retention(), period);
+      if (target.retention().equals(Retention.ALL)) {
+        folder.prune(Retention.ALL, period);
+      } else if (claimed.isAfterRevocation()) {
+        folder.prune(Retention.NEWEST, period);
+      } else {
+        folder.prune(target.retention(), period);
+        Receipt own = folder.receiptOf(period);
+        if (own != null && own.isComplete()) {
+          revocations.deleteBefore(own.time());
+        }
+      }
     } catch (IOException | UncheckedIOException e) {
       output.warn("old backups were not deleted: " + ofFolder(e).getMessage());
     }

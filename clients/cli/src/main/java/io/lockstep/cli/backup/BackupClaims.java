@@ -27,13 +27,16 @@ final class BackupClaims {
    *
    * @param cluster the id of the cluster
    * @param time the time of the claim, which decides the period
+   * @param isAfterRevocation whether the period has a backup, which lacks a revocation
    */
-  record Claimed(BackupClaim claim, String cluster, Instant time) implements Answer {}
+  record Claimed(BackupClaim claim, String cluster, Instant time, boolean isAfterRevocation)
+      implements Answer {}
 
   /**
    * This scheduler has nothing to do for {@code pause}.
    *
-   * @param isDone whether the period has its backup. Otherwise another scheduler is taking it
+   * @param isDone whether the period has its backup. Otherwise another scheduler is taking it, or a
+   *     burst of revocations has not ended
    */
   record NotClaimed(boolean isDone, Duration pause) implements Answer {}
 
@@ -54,10 +57,20 @@ final class BackupClaims {
   Answer claim(Duration patience) {
     ApiResponse schedule = schedule();
     if (schedule != null && belongsToAnotherJob(schedule.json())) {
-      return new Claimed(new NoClaim(), clusterOf(schedule), host.now());
+      return new Claimed(
+          new NoClaim(), clusterOf(schedule), host.now(), /* isAfterRevocation= */ false);
     }
+    Answer answer = request(patience, /* afterRevocation= */ false);
+    boolean isDone = answer instanceof NotClaimed other && other.isDone();
+    return isDone && schedule != null && schedule.json().flag("lacks_revocation")
+        ? request(patience, /* afterRevocation= */ true)
+        : answer;
+  }
+
+  private Answer request(Duration patience, boolean afterRevocation) {
     Json body =
         Json.object()
+            .put("after_revocation", afterRevocation ? true : null)
             .put("every", plan.every().toMillis() + "ms")
             .put("ttl", plan.ttl().toMillis() + "ms");
     ApiRequest request = ApiRequest.post(RecordedClaim.path(plan.name()) + ":claim").body(body);
@@ -71,7 +84,8 @@ final class BackupClaims {
     return new Claimed(
         RecordedClaim.start(host, plan, answer.number("token"), sent, patience),
         clusterOf(response),
-        Instant.ofEpochMilli(answer.number("time_ms")));
+        Instant.ofEpochMilli(answer.number("time_ms")),
+        afterRevocation);
   }
 
   /** Returns null if there is no schedule yet, or the node cannot show it. */

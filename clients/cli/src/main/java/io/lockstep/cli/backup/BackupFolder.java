@@ -189,6 +189,21 @@ final class BackupFolder {
     }
   }
 
+  /**
+   * Deletes the backups that were claimed before {@code time}, and the parts of unfinished ones.
+   */
+  void deleteBefore(Instant time) throws IOException {
+    prepare();
+    for (Receipt receipt : receipts()) {
+      if (receipt.time().isBefore(time)) {
+        if (isPresent(receipt)) {
+          Files.delete(fileOf(receipt.period()));
+        }
+        Files.deleteIfExists(receiptFileOf(receipt.period()));
+      }
+    }
+  }
+
   void delete(Receipt receipt) throws IOException {
     Files.deleteIfExists(fileOf(receipt.period()));
     Files.deleteIfExists(receiptFileOf(receipt.period()));

@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
  * jumps empties the folder.
  */
 record Retention(List<Rule> rules) {
+  static final Retention ALL = new Retention(List.of(new Rule(Integer.MAX_VALUE, "")));
+  static final Retention NEWEST = new Retention(List.of(new Rule(1, "")));
+
   private static final Pattern RULE = Pattern.compile("([1-9][0-9]{0,5}) *(h|d|w|mo|y|)");
 
   /** Keeps one backup in each of {@code count} units; with an empty unit, the last backups. */
@@ -39,7 +42,7 @@ record Retention(List<Rule> rules) {
   static Retention parse(String given) {
     String text = given.strip().toLowerCase(Locale.ROOT);
     if (text.equals("all")) {
-      return new Retention(List.of(new Rule(Integer.MAX_VALUE, "")));
+      return ALL;
     }
     List<Rule> rules = new ArrayList<>();
     for (String part : text.split(",", -1)) {

@@ -5,11 +5,12 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.keys.KeyOutput;
-import io.lockstep.client.Ids;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import io.lockstep.client.SequenceInfo;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Parameters;
 /** The commands that read and set sequences. */
 public final class SequenceCommands {
   private static final String NAME = "The name of the sequence.";
+  private static final String POSITION = "reserved_below";
 
   private SequenceCommands() {}
 
@@ -26,9 +28,7 @@ public final class SequenceCommands {
   @Command(
       description = {
         "Set the next id or the maximum of a sequence.",
-        "A sequence that is already past --next keeps its position, so the command is safe to"
-            + " repeat. Between a restore and the first id, --next undoes the leap or ends the"
-            + " wait: give an id above all that are in use, and at least the backup's."
+        "Without --force, --next only raises the sequence, so the command is safe to repeat."
       })
   public static final class Set extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = NAME)
@@ -45,28 +45,53 @@ public final class SequenceCommands {
                 + " 9223372036854775807 removes the maximum.")
     @Nullable Long max;
 
+    @Option(
+        names = "--force",
+        description =
+            "Also lower the sequence to --next, which undoes the leap of a restore or ends the"
+                + " wait. It goes no lower than its position in the backup. Stop its clients first,"
+                + " and give an id above all that are in use, or ids will repeat.")
+    boolean force;
+
     @Override
     protected int run() {
-      SequenceInfo sequence = set();
-      output().result(json(sequence), table(List.of(sequence)));
-      if (sequence.state() == SequenceInfo.State.WAITING) {
-        output().warn("The sequence refuses ids after a restore, until you give it --next.");
-      } else if (sequence.state() == SequenceInfo.State.LEAPED && next != null) {
-        long least = sequence.backupNext().orElseThrow();
-        output().warn("The sequence keeps its leap. To undo it, give at least " + least + ".");
+      if (next == null && (force || max == null)) {
+        throw CommandException.usage(
+            force ? "--force needs --next." : "Give --next, --max or both.");
+      }
+      Json body =
+          Json.object()
+              .put("next", Objects.toString(next, null))
+              .put("max", Objects.toString(max, null))
+              .put("force", force ? true : null);
+      String path = "/v1/ids/" + ApiRequest.escape(name) + ":set";
+      Json sequence = api().call(ApiRequest.post(path).body(body)).json();
+      output().result(sequence, addRow(newTable(), name, sequence));
+      String note = noteOn(sequence);
+      if (note != null) {
+        output().warn(note);
       }
       return ExitStatus.OK;
     }
 
-    private SequenceInfo set() {
-      if (next != null) {
-        Ids ids = lockstep().ids();
-        return max == null ? ids.set(name, next) : ids.set(name, next, max);
+    /** Says why the sequence does not continue at {@code --next}, or that it was there before. */
+    private @Nullable String noteOn(Json sequence) {
+      long position = Long.parseLong(sequence.text(POSITION));
+      if (waits(sequence)) {
+        return "The sequence still refuses ids after a restore. To end the wait, give --next with"
+            + " the next unused id of your database, and --force.";
+      } else if (next == null) {
+        return null;
+      } else if (position <= next) {
+        return sequence.flag("changed")
+            ? null
+            : "Nothing has changed: the sequence was already at " + position + ".";
       }
-      if (max == null) {
-        throw CommandException.usage("Give --next, --max or both.");
-      }
-      return lockstep().ids().setMax(name, max);
+      return force
+          ? "The sequence continues at " + position + ", where the backup has it."
+          : "--next has not moved the sequence, which is already at "
+              + position
+              + ". To lower it, add --force.";
     }
   }
 
@@ -116,29 +141,41 @@ public final class SequenceCommands {
   /** Ids are text, because they can exceed the integers that JSON keeps exact. */
   private static Json json(SequenceInfo sequence) {
     return KeyOutput.put(Json.object(), sequence.name(), "name", "name_b64")
-        .put("reserved_below", Long.toString(sequence.reservedBelow()))
+        .put(POSITION, Long.toString(sequence.reservedBelow()))
         .put("max", text(sequence.max()))
         .put("state", state(sequence))
         .put("backup_next", text(sequence.backupNext()));
   }
 
   private static Table table(List<SequenceInfo> sequences) {
-    Table table = new Table("NAME", "STATE", "RESERVED BELOW", "MAX", "USED", "NEXT IN BACKUP");
-    for (SequenceInfo one : sequences) {
-      boolean waits = one.state() == SequenceInfo.State.WAITING;
-      table.row(
-          one.name(),
-          state(one),
-          waits ? null : one.reservedBelow(),
-          text(one.max()),
-          waits || one.max().isEmpty() ? null : usedPercent(one) + "%",
-          text(one.backupNext()));
-    }
+    Table table = newTable();
+    sequences.forEach(one -> addRow(table, one.name(), json(one)));
     return table;
   }
 
-  private static long usedPercent(SequenceInfo sequence) {
-    return (long) (100.0 * (sequence.reservedBelow() - 1) / sequence.max().orElseThrow());
+  private static Table newTable() {
+    return new Table("NAME", "STATE", "RESERVED BELOW", "MAX", "USED", "NEXT IN BACKUP");
+  }
+
+  private static Table addRow(Table table, Object name, Json sequence) {
+    boolean hasMax = sequence.has("max");
+    table.row(
+        name,
+        sequence.text("state"),
+        waits(sequence) ? null : Long.valueOf(sequence.text(POSITION)),
+        hasMax ? sequence.text("max") : null,
+        hasMax && !waits(sequence) ? usedPercent(sequence) + "%" : null,
+        sequence.has("backup_next") ? sequence.text("backup_next") : null);
+    return table;
+  }
+
+  private static boolean waits(Json sequence) {
+    return sequence.text("state").equals("waiting");
+  }
+
+  private static long usedPercent(Json sequence) {
+    long reserved = Long.parseLong(sequence.text(POSITION)) - 1;
+    return (long) (100.0 * reserved / Long.parseLong(sequence.text("max")));
   }
 
   private static String state(SequenceInfo sequence) {

@@ -30,6 +30,7 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
 
   @Override
   public SnowflakeGenerator snowflake(String pool, SnowflakeLayout layout, Duration ttl) {
+    Objects.requireNonNull(pool, "pool");
     if (ttl.compareTo(LeasedSnowflakes.TTL_MAX) > 0) {
       throw new IllegalArgumentException("The ttl is too long. Give at most 30 s.");
     }
@@ -37,11 +38,12 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
         layout,
         api.settings().clock(),
         api.settings().timeout(),
-        () -> leaseForGenerator(pool, layout.workerBits(), ttl));
+        () -> leaseForGenerator(pool, layout, ttl));
   }
 
-  private LeasedSnowflakes.Worker leaseForGenerator(String pool, int bits, Duration ttl) {
-    Response response = requestWorkerId(pool, bits, ttl);
+  private LeasedSnowflakes.Worker leaseForGenerator(
+      String pool, SnowflakeLayout layout, Duration ttl) {
+    Response response = requestWithLayout(pool, layout, ttl);
     String cluster = response.head.clusterId;
     WorkerIdLease lease = new WorkerIdLease(leases, response);
     return new LeasedSnowflakes.Worker(
@@ -59,13 +61,30 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
 
   @Override
   public SequenceInfo set(String sequence, long next) {
-    return change(sequence, Json.object().put("next", Long.toString(next)));
+    return change(sequence, bounds(next));
   }
 
   @Override
   public SequenceInfo set(String sequence, long next, long max) {
-    return change(
-        sequence, Json.object().put("next", Long.toString(next)).put("max", Long.toString(max)));
+    return change(sequence, bounds(next, max));
+  }
+
+  @Override
+  public SequenceInfo force(String sequence, long next) {
+    return change(sequence, bounds(next).put("force", true));
+  }
+
+  @Override
+  public SequenceInfo force(String sequence, long next, long max) {
+    return change(sequence, bounds(next, max).put("force", true));
+  }
+
+  private static Json bounds(long next) {
+    return Json.object().put("next", Long.toString(next));
+  }
+
+  private static Json bounds(long next, long max) {
+    return bounds(next).put("max", Long.toString(max));
   }
 
   @Override
@@ -100,16 +119,36 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
 
   @Override
   public WorkerId leaseWorkerId(String pool, int bits, Duration ttl) {
-    Response response = requestWorkerId(pool, bits, ttl);
+    Response response = requestWorkerId(pool, wanted(bits, ttl));
     WorkerIdLease lease = new WorkerIdLease(leases, response);
     return new WorkerId((int) response.json().number("id"), lease.minTimestampMillis, lease);
   }
 
-  private Response requestWorkerId(String pool, int bits, Duration ttl) {
+  private Response requestWithLayout(String pool, SnowflakeLayout layout, Duration ttl) {
+    Json body =
+        wanted(layout.workerBits(), ttl)
+            .put("epoch_ms", layout.epoch().toEpochMilli())
+            .put("counter_bits", layout.counterBits());
+    try {
+      return requestWorkerId(pool, body);
+    } catch (LockstepException e) {
+      if (!e.code().equals("unknown-field")) {
+        throw e;
+      }
+      // Nodes of 0.10.0 store no layout.
+      return requestWorkerId(pool, wanted(layout.workerBits(), ttl));
+    }
+  }
+
+  private static Json wanted(int bits, Duration ttl) {
+    return Json.object().put("bits", bits).put("ttl", ttl);
+  }
+
+  private Response requestWorkerId(String pool, Json body) {
     leases.reserve();
     return api.call(
         Request.post("/v1/worker-ids/" + Request.escape(pool) + ":lease")
-            .body(Json.object().put("bits", bits).put("ttl", ttl))
+            .body(body)
             .undoIfUnknown(
                 "A worker id of '" + pool + "'",
                 late -> LeaseClient.deletion(late.json().text("lease"))));

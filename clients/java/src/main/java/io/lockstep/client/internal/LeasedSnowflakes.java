@@ -7,11 +7,13 @@ import io.lockstep.client.SnowflakeGenerator;
 import io.lockstep.client.SnowflakeLayout;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The generator of Snowflake ids. Its timestamps never go back while it has one number, begin above
@@ -48,7 +50,9 @@ final class LeasedSnowflakes implements SnowflakeGenerator {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile boolean closed;
 
-  private Worker worker;
+  /** Null until the first id. */
+  private @Nullable Worker worker;
+
   private long timestamp;
   private long tick;
 
@@ -56,16 +60,15 @@ final class LeasedSnowflakes implements SnowflakeGenerator {
   private long nextId;
 
   private long endId;
+  private long firstId;
 
-  /** Leases the first number from {@code pool}, or throws. */
+  /** Takes no number from {@code pool} until the first id. */
   LeasedSnowflakes(SnowflakeLayout layout, Clock clock, Duration timeout, Supplier<Worker> pool) {
     this.layout = layout;
     this.epochMillis = layout.epoch().toEpochMilli();
     this.clock = clock;
     this.timeoutNanos = timeout.toNanos();
     this.pool = pool;
-    this.worker = pool.get();
-    this.timestamp = worker.minTimestampMillis;
     this.tick = Math.floorDiv(clock.nanos(), TICK_NANOS) - 1;
   }
 
@@ -106,7 +109,12 @@ final class LeasedSnowflakes implements SnowflakeGenerator {
         Thread.onSpinWait();
         continue;
       }
-      advance(now);
+      Worker current = worker;
+      if (current == null) {
+        replaceWorker();
+        continue;
+      }
+      advance(current, now);
       if (nextId != endId) {
         return;
       } else if (Thread.currentThread().isInterrupted()) {
@@ -115,7 +123,7 @@ final class LeasedSnowflakes implements SnowflakeGenerator {
         throw error(
             "pool-exhausted",
             "An earlier holder, or the cluster before a restore, may have used the worker number "
-                + worker.number
+                + current.number
                 + " until "
                 + Instant.ofEpochMilli(timestamp)
                 + ". Try again later.");
@@ -125,33 +133,45 @@ final class LeasedSnowflakes implements SnowflakeGenerator {
   }
 
   /** Begins a tick. No ids are left afterwards only if the timestamp has reached the limit. */
-  private void advance(long now) {
+  private void advance(Worker current, long now) {
     // A limit from a restored cluster must not count, so it is read before the cluster is.
-    Expiry expiry = worker.timer.expiry();
-    if (worker.isRestored.getAsBoolean()) {
-      worker.timer.lose("a restore has replaced its cluster.");
+    Expiry expiry = current.timer.expiry();
+    if (current.isRestored.getAsBoolean()) {
+      current.timer.lose("a restore has replaced its cluster.");
     }
-    if (worker.timer.state() == State.LOST) {
+    if (current.timer.state() == State.LOST) {
       replaceWorker();
       return;
     }
-    worker.timer.check();
+    current.timer.check();
     long leaderMillis = expiry.maxTimestampMillis() - ticksUntil(expiry.deadline(), now);
     long wanted = Math.max(leaderMillis, nextId == endId ? timestamp + 1 : timestamp);
     long allowed = Math.min(wanted, expiry.maxTimestampMillis());
     if (allowed > timestamp) {
-      nextId = firstId(allowed);
-      endId = nextId + (1L << layout.counterBits());
+      long base = idOf(allowed, current.number);
+      firstId = base + firstCounter(allowed);
+      nextId = firstId;
+      endId = base + (1L << layout.counterBits());
       timestamp = allowed;
     }
     tick = Math.floorDiv(now, TICK_NANOS);
+  }
+
+  /**
+   * Scatters the low bits, by which programs choose a table or a partition. The counter leaves room
+   * for twice the ids of the last timestamp, so that a busy generator keeps its rate.
+   */
+  private int firstCounter(long timestampMillis) {
+    long furtherIds = Math.max(0, nextId - firstId - 1);
+    long choices = (1L << layout.counterBits()) - 2 * furtherIds;
+    return choices <= 1 ? 0 : new SplittableRandom(timestampMillis).nextInt((int) choices);
   }
 
   private static long ticksUntil(long deadline, long now) {
     return Math.floorDiv(deadline, TICK_NANOS) - Math.floorDiv(now, TICK_NANOS);
   }
 
-  private long firstId(long timestampMillis) {
+  private long idOf(long timestampMillis, int number) {
     int lowBits = layout.workerBits() + layout.counterBits();
     long time = timestampMillis - epochMillis;
     if (time < 0 || time > Long.MAX_VALUE >>> lowBits) {
@@ -163,15 +183,18 @@ final class LeasedSnowflakes implements SnowflakeGenerator {
               + layout
               + ". Check the epoch, and the clocks of the nodes.");
     }
-    return (time << lowBits) | ((long) worker.number << layout.counterBits());
+    return (time << lowBits) | ((long) number << layout.counterBits());
   }
 
   private void replaceWorker() {
     nextId = endId;
     Worker old = worker;
-    worker = pool.get();
-    timestamp = worker.minTimestampMillis;
-    old.release.run();
+    Worker leased = pool.get();
+    worker = leased;
+    timestamp = leased.minTimestampMillis;
+    if (old != null) {
+      old.release.run();
+    }
   }
 
   @Override
@@ -180,7 +203,9 @@ final class LeasedSnowflakes implements SnowflakeGenerator {
     lock.lock();
     try {
       nextId = endId;
-      worker.release.run();
+      if (worker != null) {
+        worker.release.run();
+      }
     } finally {
       lock.unlock();
     }

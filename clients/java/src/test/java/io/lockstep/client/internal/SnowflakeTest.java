@@ -13,6 +13,8 @@ import io.lockstep.client.WorkerId;
 import io.lockstep.client.internal.ScriptedNode.Reply;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -88,11 +90,12 @@ class SnowflakeTest {
   @Test
   void idHasTheLeadersTimeTheNumberAndACounter() {
     numbers.set(5);
-    grant(LEADER, LEADER + TTL);
+    grant(LEADER - 1, LEADER + TTL);
     SnowflakeGenerator ids = generator(LAYOUT);
+    ids.next();
     pass(2);
     long id = ids.next();
-    assertEquals((LEADER + 2_000 - EPOCH.toEpochMilli()) << 22 | 5 << 12, id);
+    assertEquals((LEADER + 2_000 - EPOCH.toEpochMilli()) << 10 | 5, id >> 12);
     assertEquals(Instant.ofEpochMilli(LEADER + 2_000), LAYOUT.timeOf(id));
     assertEquals(5, LAYOUT.workerOf(id));
     assertEquals(id + 1, ids.next());
@@ -105,13 +108,14 @@ class SnowflakeTest {
     SnowflakeGenerator ids = generator(LAYOUT);
     step = 10;
     long last = -1;
-    for (int i = 0; i < 3 * 4_096; i++) {
+    for (int i = 0; i < 20 * 4_096; i++) {
       long id = ids.next();
       assertTrue(id > last && LAYOUT.workerOf(id) == 0);
       last = id;
     }
-    assertEquals(LEADER + 2, LAYOUT.timeOf(last).toEpochMilli());
-    assertEquals(2, nanos.get() / 1_000_000);
+    long millis = nanos.get() / 1_000_000;
+    assertEquals(LEADER + millis, LAYOUT.timeOf(last).toEpochMilli());
+    assertTrue(millis >= 19 && millis <= 23, "only the first milliseconds are not full: " + millis);
   }
 
   @Test
@@ -131,8 +135,9 @@ class SnowflakeTest {
     grant(LEADER + TTL - 1, LEADER + TTL);
     SnowflakeLayout small = new SnowflakeLayout(EPOCH, 10, 1);
     SnowflakeGenerator ids = generator(small);
-    ids.next();
-    assertEquals(LEADER + TTL, small.timeOf(ids.next()).toEpochMilli());
+    long first = ids.next();
+    long last = first % 2 == 0 ? ids.next() : first;
+    assertEquals(LEADER + TTL, small.timeOf(last).toEpochMilli());
     step = Duration.ofMillis(100).toNanos();
     assertEquals("pool-exhausted", codeOf(ids::next));
     step = 0;
@@ -160,6 +165,8 @@ class SnowflakeTest {
     grant(LEADER, LEADER + TTL);
     node.headers = Map.of("Lockstep-Cluster", "a".repeat(32), "Lockstep-Epoch", "0");
     SnowflakeGenerator ids = generator(LAYOUT);
+    ids.next();
+    pass(1);
     node.headers = Map.of("Lockstep-Cluster", "b".repeat(32), "Lockstep-Epoch", "2");
     ls.kv().delete("any");
     assertEquals(1, LAYOUT.workerOf(ids.next()));
@@ -205,5 +212,32 @@ class SnowflakeTest {
     pass(11);
     Waits.until(() -> worker.lease().remaining().toMillis() == TTL);
     worker.check(LEADER + 2 * TTL);
+  }
+
+  @Test
+  void idsOfAQuietServiceSpreadOverSixteenTablesAndRise() {
+    grant(LEADER, LEADER + TTL);
+    SnowflakeGenerator ids = generator(LAYOUT);
+    int[] tables = new int[16];
+    long last = 0;
+    for (int i = 0; i < 400; i++) {
+      long id = ids.next();
+      assertTrue(id > last);
+      last = id;
+      tables[(int) (id % 16)]++;
+      nanos.addAndGet(Duration.ofMillis(16).toNanos());
+    }
+    assertTrue(Arrays.stream(tables).allMatch(n -> n >= 12 && n <= 40), Arrays.toString(tables));
+  }
+
+  @Test
+  void generatorSendsNoRequestUntilItsFirstIdAndOutlivesItsFailure() {
+    node.script = request -> Reply.problem(409, "pool-exhausted", "not_applied");
+    SnowflakeGenerator ids = generator(LAYOUT);
+    generator(LAYOUT).close();
+    assertEquals(List.of(), node.lines());
+    assertEquals("pool-exhausted", codeOf(ids::next));
+    grant(LEADER, LEADER + TTL);
+    assertEquals(0, LAYOUT.workerOf(ids.next()));
   }
 }

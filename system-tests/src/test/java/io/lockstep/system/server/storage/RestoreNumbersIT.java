@@ -104,10 +104,9 @@ class RestoreNumbersIT {
       String metrics = Http.get(node.uri("/metrics"), PATIENCE).body();
       assertTrue(metrics.contains("\nlockstep_sequences_waiting 1"), metrics);
       String list = cli(node, "id", "list").ok();
-      assertTrue(list.matches("(?s).*invoices +leaped.*orders +waiting.* 1006\n"), list);
-      assertEquals(1, cli(node, "id", "set", "orders", "--next", "7").status());
+      assertTrue(list.matches("(?s).*invoices +leaped.*orders +waiting.* 6\n"), list);
       for (String name : List.of("orders", "invoices")) {
-        cli(node, "id", "set", name, "--next", "2000").ok();
+        cli(node, "id", "set", name, "--next", "2000", "--force").ok();
         assertEquals("2000", cli(node, "id", "next", name).ok().strip());
       }
       long stamp = stamp(node);
