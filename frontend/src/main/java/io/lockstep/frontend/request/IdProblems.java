@@ -17,12 +17,13 @@ final class IdProblems {
               ProblemCode.IDS_EXHAUSTED,
               "the sequence has too few ids left: request fewer, or raise its maximum with"
                   + " 'lockstep id set'");
-      case Failure.SequenceWaiting(long _, long max) ->
+      case Failure.SequenceWaiting(long backupNext, long max) ->
           Problem.of(
               ProblemCode.SEQUENCE_WAITING,
-              ("after a restore, this sequence cannot leap within its maximum %s: run 'lockstep id"
-                      + " set NAME --next ID --force' with the next unused id of your database")
-                  .formatted(max));
+              ("after a restore, this sequence waits at %s, because it cannot leap within its"
+                      + " maximum %s: run 'lockstep id set NAME --next ID --force' with the next"
+                      + " unused id of your database")
+                  .formatted(backupNext, max));
       case Failure.SequenceBound beyond ->
           Problem.of(ProblemCode.SEQUENCE_BOUND, adviceFor(beyond).formatted(beyond.bound()));
       case Failure.SizeDiffers(long given, long stored) ->
@@ -37,7 +38,8 @@ final class IdProblems {
           Problem.of(
               ProblemCode.LIMIT_DIFFERS,
               ("the ids of this pool have the epoch %s and %s bits for the counter, and another"
-                      + " layout would repeat them: use that epoch and that layout")
+                      + " layout would repeat them: use that epoch and that layout. If they were a"
+                      + " mistake, and you keep none of these ids, delete the pool")
                   .formatted(Instant.ofEpochMilli(stored.epochMillis()), stored.counterBits()));
       case Failure.PoolExhausted(long limit, long retryAfter) ->
           Problem.of(
@@ -77,8 +79,8 @@ final class IdProblems {
       case NEXT_BELOW_BACKUP ->
           "the backup has reserved greater ids: give a next id of at least %s";
       case MAX_BELOW_RESERVED ->
-          "greater ids are already reserved: give a maximum of at least %s, or lower the sequence"
-              + " in the same command with --next and --force";
+          "greater ids are already reserved: give a maximum of at least %s. If no such id is in"
+              + " use, you can force a smaller next id in the same call";
     };
   }
 

@@ -15,6 +15,7 @@ import io.lockstep.http.locks.ListPage;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -85,7 +86,7 @@ public final class IdsResource {
           exchange,
           forLevel(new Command.SetSequence(name, next, max, force)),
           json,
-          (x, applied, result) -> wasSet(x, name, applied, result));
+          (x, applied, result) -> wasSet(x, name, next > 0, applied, result));
     });
   }
 
@@ -117,8 +118,18 @@ public final class IdsResource {
   }
 
   private static void wasSet(
-      Exchange exchange, Bytes name, AppliedResult applied, Result.Success result) {
+      Exchange exchange,
+      Bytes name,
+      boolean hasNext,
+      AppliedResult applied,
+      Result.Success result) {
     Result.SequenceSet set = Mutations.expect(Result.SequenceSet.class, result);
+    if (hasNext && !set.changed() && set.backupNext() > 0 && set.next() > set.max()) {
+      // A script that means to end the wait must not go on as if it had.
+      Mutations.refuse(
+          exchange, applied, new Failure.SequenceWaiting(set.backupNext(), set.max()), null);
+      return;
+    }
     JsonWriter json = exchange.json().begin().key("name", name);
     write(json, set.next(), set.max(), set.backupNext()).field("changed", set.changed());
     exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());

@@ -39,6 +39,7 @@ final class SequenceScript {
     request(422, "GET", "/v1/ids/" + "k".repeat(1025), "");
     leapPastTheMaximum();
     request(409, "POST", "/v1/ids/short:next", "");
+    request(409, "POST", "/v1/ids/short:set", "{\"next\":\"8\"}");
     request(200, "GET", "/v1/ids/short", "");
   }
 

@@ -7,6 +7,7 @@ import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.BackupAccess;
 import io.lockstep.ops.node.BackupChoice;
+import io.lockstep.ops.node.BackupChoice.Access;
 import io.lockstep.ops.node.BackupReader;
 import io.lockstep.ops.node.RecoveredState;
 import io.lockstep.raft.identity.ClusterId;
@@ -101,9 +102,10 @@ public final class RestoreCommand implements Callable<Integer> {
     BackupAccess newerAccess = null;
     String source = file;
     if (Files.isDirectory(Path.of(file))) {
-      BackupChoice.Chosen chosen = choice.in(Path.of(file));
+      BackupChoice.Chosen chosen =
+          choice.in(Path.of(file), withOldAccess ? Access.OF_CHOSEN : Access.OF_NEWEST);
       backup = chosen.backup();
-      newerAccess = withOldAccess ? null : chosen.newerAccess();
+      newerAccess = chosen.newerAccess();
       wanted = wanted.alsoAbove(chosen.above());
       source = chosen.file() + " of " + chosen.time().truncatedTo(ChronoUnit.SECONDS);
     } else if (choice.before() != null || choice.cluster() != null) {

@@ -36,7 +36,8 @@ public record BackupChoice(
    * @param time the time of its last log entry; if the entry has none, that of the file
    * @param above the last known revision of a cluster that has replaced the backup's cluster; 0 if
    *     the folder shows none
-   * @param newerAccess the rights in the newest intact backup; null if that is this one
+   * @param newerAccess the rights in the newest intact backup; null if that is this one, or if they
+   *     are not wanted
    */
   public record Chosen(
       Path file,
@@ -45,8 +46,14 @@ public record BackupChoice(
       long above,
       @Nullable BackupAccess newerAccess) {}
 
+  /** Whose users, roles, auth tokens and mode a restore takes. */
+  public enum Access {
+    OF_NEWEST,
+    OF_CHOSEN
+  }
+
   /** Reads the backup that this choice selects in {@code folder}. */
-  public Chosen in(Path folder) throws StartupException {
+  public Chosen in(Path folder, Access wanted) throws StartupException {
     try {
       BackupHistories histories = histories(folder);
       addStates(histories);
@@ -62,7 +69,7 @@ public record BackupChoice(
             "some backups do not name their cluster, so a restored cluster counts as the successor"
                 + " of the one before it. If it was only a drill, restore again and name a file");
       }
-      Chosen chosen = firstMatch(histories.backups());
+      Chosen chosen = firstMatch(histories.backups(), wanted);
       if (chosen != null) {
         return chosen;
       }
@@ -83,7 +90,7 @@ public record BackupChoice(
    * Returns the first intact backup that is old enough. If a later cluster has replaced its
    * cluster, a restore must not repeat the revisions, tokens and terms of the later one.
    */
-  private @Nullable Chosen firstMatch(List<BackupCandidate> candidates)
+  private @Nullable Chosen firstMatch(List<BackupCandidate> candidates, Access wanted)
       throws IOException, StartupException {
     long above = 0;
     BackupAccess access = null;
@@ -92,7 +99,10 @@ public record BackupChoice(
       boolean isLatestCluster = candidate.epoch() == newest.epoch();
       boolean isLater =
           before != null && candidate.period() != null && !candidate.period().isBefore(before);
-      Chosen found = isLater && access != null ? null : read(candidate.file());
+      boolean needsRevision =
+          above == 0 && isLatestCluster && candidate.epoch() > candidates.getLast().epoch();
+      boolean needsAccess = wanted == Access.OF_NEWEST && access == null;
+      Chosen found = isLater && !needsRevision && !needsAccess ? null : read(candidate.file());
       if (found == null) {
         continue;
       }
@@ -102,7 +112,7 @@ public record BackupChoice(
             : new Chosen(found.file, replacedBy(newest, found.backup), found.time, above, access);
       }
       above = Math.max(above, found.backup.state().revision());
-      if (access == null) {
+      if (needsAccess) {
         access = BackupAccess.of(found.file, found.backup.state());
       }
     }

@@ -1,6 +1,7 @@
 package io.lockstep.ops.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -78,7 +80,7 @@ class BackupChoiceTest {
             before == null ? null : at(before),
             cluster == null ? null : new ClusterId(cluster),
             warnings::add)
-        .in(folder)
+        .in(folder, BackupChoice.Access.OF_NEWEST)
         .file();
   }
 
@@ -202,13 +204,19 @@ class BackupChoiceTest {
     backup(A, RESTORED_TERM, "11:00");
     backup(A, RESTORED_TERM, "12:00");
 
-    BackupChoice.Chosen chosen = new BackupChoice(at("10:30"), null, warnings::add).in(folder);
+    BackupChoice.Chosen chosen =
+        new BackupChoice(at("10:30"), null, warnings::add)
+            .in(folder, BackupChoice.Access.OF_NEWEST);
 
     assertEquals(old, chosen.file());
     assertEquals(machine.view().revision(), chosen.above());
     assertEquals(RESTORED_TERM, chosen.backup().term());
     assertEquals(List.of(), warnings);
-    assertEquals(0, new BackupChoice(at("11:30"), null, warnings::add).in(folder).above());
+    assertEquals(
+        0,
+        new BackupChoice(at("11:30"), null, warnings::add)
+            .in(folder, BackupChoice.Access.OF_NEWEST)
+            .above());
   }
 
   @Test
@@ -228,5 +236,20 @@ class BackupChoiceTest {
     String refusal = assertThrows(StartupException.class, () -> choose(null, null)).getMessage();
     assertTrue(String.valueOf(refusal).endsWith("--from-cluster: " + A + ", " + B), refusal);
     assertEquals(ofB, choose(null, B));
+  }
+
+  @Test
+  void rightsComeFromTheNewestIntactBackup() throws Exception {
+    backup(A, 1, "10:00");
+    backup(A, 1, "11:00");
+    Path intact = backup(A, 1, "12:00");
+    Path cut = backup(A, 1, "13:00");
+    Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), (int) Files.size(cut) - 1));
+
+    BackupChoice choice = new BackupChoice(at("10:30"), null, warnings::add);
+
+    BackupAccess access = choice.in(folder, BackupChoice.Access.OF_NEWEST).newerAccess();
+    assertEquals(intact, Objects.requireNonNull(access).file());
+    assertNull(choice.in(folder, BackupChoice.Access.OF_CHOSEN).newerAccess());
   }
 }

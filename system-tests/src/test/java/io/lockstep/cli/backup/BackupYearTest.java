@@ -167,6 +167,8 @@ class BackupYearTest extends BackupSimulation {
   }
 
   private static Path choose(SimulatedMachine machine, ClusterId cluster) throws StartupException {
-    return new BackupChoice(null, cluster, warning -> fail(warning)).in(machine.folder).file();
+    return new BackupChoice(null, cluster, warning -> fail(warning))
+        .in(machine.folder, BackupChoice.Access.OF_NEWEST)
+        .file();
   }
 }

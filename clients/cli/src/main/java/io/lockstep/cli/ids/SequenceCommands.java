@@ -71,7 +71,7 @@ public final class SequenceCommands {
       if (note != null) {
         output().warn(note);
       }
-      return ExitStatus.OK;
+      return next != null && waits(sequence) ? ExitStatus.REFUSED : ExitStatus.OK;
     }
 
     /** Says why the sequence does not continue at {@code --next}, or that it was there before. */
@@ -91,7 +91,7 @@ public final class SequenceCommands {
           ? "The sequence continues at " + position + ", where the backup has it."
           : "--next has not moved the sequence, which is already at "
               + position
-              + ". To lower it, add --force.";
+              + ". Only --force lowers it, and ids that are in use would then repeat.";
     }
   }
 

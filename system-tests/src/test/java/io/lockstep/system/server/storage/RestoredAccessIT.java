@@ -3,6 +3,8 @@ package io.lockstep.system.server.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.client.Json;
+import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
@@ -42,29 +44,32 @@ class RestoredAccessIT {
       call(node, "PUT", "/v1/roles/temporary", "{\"permissions\":[]}");
       call(node, "PUT", "/v1/users/leaver", "{\"roles\":[\"root\"]}");
       call(node, "PUT", "/v1/users/shop", "{\"roles\":[\"root\"]}");
-      Http.Answer issued = call(node, "POST", "/v1/users/shop:issue", "{}");
+      Json issued = call(node, "POST", "/v1/users/shop:issue", "{}");
       leaked = issued.text("token");
       Kv.at(node).write("price", "right");
       runScheduler(node);
       Http.download(node.uri("/v1/backup"), folder.resolve("first.backup"), PATIENCE);
 
       mistake = Instant.now();
-      Launcher.run(0, "token", "revoke", "shop", issued.text("id"), "--endpoints=" + node.uri(""));
+      String socket = "--socket=" + node.data.resolve("admin.sock");
+      Launcher.run(0, "token", "revoke", "shop", issued.text("id"), socket);
       Kv.at(node).write("price", "wrong");
       replacement = call(node, "POST", "/v1/users/shop:issue", "{\"ttl\":\"1h\"}").text("token");
       call(node, "DELETE", "/v1/users/leaver", "");
       call(node, "DELETE", "/v1/roles/temporary", "");
       scheduledAfterRevocation = runScheduler(node) + runScheduler(node);
-      Launcher.run(0, "auth", "mode", "enforce", "--socket=" + node.data.resolve("admin.sock"));
+      Launcher.run(0, "auth", "mode", "enforce", socket);
       Http.download(
           node.uri("/v1/backup"), folder.resolve("second.backup"), PATIENCE, bearer(replacement));
     }
   }
 
-  private static Http.Answer call(TestNodeProcess node, String method, String path, String body) {
-    Http.Answer answer = Http.send(method, node.uri(path), body, PATIENCE);
-    assertEquals(2, answer.status() / 100, answer::toString);
-    return answer;
+  private static Json call(TestNodeProcess node, String method, String path, String body)
+      throws Exception {
+    String answer = Curl.administrate(node.data, method, path, body);
+    int status = answer.lastIndexOf(' ');
+    assertTrue(answer.startsWith(" 2", status), answer);
+    return Json.parse(answer.substring(0, status));
   }
 
   private static String runScheduler(TestNodeProcess node) throws Exception {

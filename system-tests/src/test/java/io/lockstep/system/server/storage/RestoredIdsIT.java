@@ -64,7 +64,12 @@ class RestoredIdsIT {
   }
 
   private static String set(String arguments) throws Exception {
-    return Launcher.run(0, ("id set " + arguments + " --endpoints=" + node.uri("")).split(" "));
+    return set(0, arguments);
+  }
+
+  private static String set(int status, String arguments) throws Exception {
+    return Launcher.run(
+        status, ("id set " + arguments + " --endpoints=" + node.uri("")).split(" "));
   }
 
   @Test
@@ -86,7 +91,9 @@ class RestoredIdsIT {
 
   @Test
   void forceEndsTheWaitAtTheBackupsPositionIfThatIsGreater() throws Exception {
-    assertTrue(set("reserved --next 90001").contains("still refuses ids"));
+    String refusal = set(1, "reserved --next 90001");
+    assertTrue(refusal.contains("waits at 81001") && refusal.contains("--force"), refusal);
+    assertTrue(set(1, "new --next 1 --max 1000").contains("still refuses ids"));
     String said = set("reserved --next 80001 --force");
     assertTrue(said.contains("continues at 81001"), said);
     assertEquals(81_001, next("reserved"));
