@@ -42,8 +42,8 @@ final class RecordedReads {
   /** How much these times may differ from the recorded ones. */
   private static final long TOLERANCE_MILLIS = 600_000;
 
-  /** Fields of an error that identify the request or hold human-readable text. */
-  private static final Set<String> TEXTS = Set.of("type", "title", "detail", "instance");
+  /** Fields of an error that identify the request or the present leader, or hold a text. */
+  private static final Set<String> TEXTS = Set.of("type", "title", "detail", "instance", "leader");
 
   private static final Pattern LARGE_VALUE = Pattern.compile("(?<=\")[^\"]{100000,}");
 
