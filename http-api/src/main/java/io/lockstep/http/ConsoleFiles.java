@@ -37,6 +37,7 @@ final class ConsoleFiles {
           "format.js",
           "health.js",
           "icon.svg",
+          "ids.js",
           "jobs.js",
           "key.js",
           "keys.js",

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An action is conditional on the state that its dialog showed, and the dialog names all of it. */
+/** An action is conditional on the state that it acts on, and its dialog names all of that. */
 class ConsoleConditionsTest extends ConsoleTestBase {
   private static final String QUEUED = "'ttl':'1h','keep':true,'queue_ttl':'1h'";
 
@@ -187,7 +187,7 @@ class ConsoleConditionsTest extends ConsoleTestBase {
   }
 
   @Test
-  void actionWithARevokedTokenSaysThatNothingHasChangedAndClosesItsDialog() throws IOException {
+  void editWithARevokedTokenKeepsItsTextAndGoesOnWithAnotherToken() throws IOException {
     try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
       use(own);
       put("kept", "old");
@@ -201,11 +201,13 @@ class ConsoleConditionsTest extends ConsoleTestBase {
       page.fill("textarea", "new");
       users.apply(new AccessChange.RemoveToken("boss", "t1"));
 
-      page.confirm("Save");
+      page.click("Save");
 
-      page.awaitText("#notice", "Nothing has changed");
-      page.awaitText("h1", "Sign in");
+      page.awaitText("dialog .problem", "Nothing has changed");
       assertEquals("old", http.get("/v1/kv/kept", valid).json().get("value").asText());
+      page.fill("dialog input[type=password]", valid.substring(valid.lastIndexOf(' ') + 1));
+      page.confirm("Save");
+      assertEquals("new", http.get("/v1/kv/kept", valid).json().get("value").asText());
     }
   }
 
@@ -228,19 +230,107 @@ class ConsoleConditionsTest extends ConsoleTestBase {
   }
 
   @Test
-  void workerThatHasGotMoreShardsIsNotDrained() throws IOException {
+  void workerWhoseShardsChangeIsDrainedAndRemoved() throws IOException {
     post("/v1/shards/drained:join", "{'count':2,'worker':'w','ttl':'1h'}");
     open("shards/drained");
     page.click("Drain w");
     page.awaitText("dialog", "hands over 2 shards", "has no grace time");
     post("/v1/shards/drained:resize", "{'count':6,'keep_tasks':true}");
-
-    page.click("Drain worker");
-
-    page.awaitText("dialog", "nothing was done", "hands over 6 shards");
-    assertFalse(get("/v1/shards/drained").at("/workers/0/draining").asBoolean());
     page.confirm("Drain worker");
     assertTrue(get("/v1/shards/drained").at("/workers/0/draining").asBoolean());
+
+    page.click("Remove w");
+    page.awaitText("dialog", "must stop");
+    post("/v1/shards/drained:resize", "{'count':9,'keep_tasks':true}");
+    page.confirm("Remove worker");
+    page.awaitText("#notice", "w is removed");
+  }
+
+  @Test
+  void forcedReleaseWorksWhileTheWaitersChange() throws IOException {
+    post("/v1/locks/stuck:acquire", "{'ttl':'1h','owner':'hung'}");
+    JsonNode first = post("/v1/locks/stuck:acquire", "{'owner':'first'," + QUEUED + "}");
+    open("locks/stuck");
+    page.click("Release by force");
+    page.fill("dialog input", "hangs");
+    page.awaitText("dialog", "first gets the lock next");
+    post("/v1/locks/stuck:acquire", "{'owner':'second'," + QUEUED + "}");
+    assertEquals(
+        200, http.delete("/v1/locks/stuck?ticket=" + first.get("ticket").asText()).status());
+    page.confirm("Release by force");
+    assertEquals("second", get("/v1/locks/stuck").get("owner").asText());
+  }
+
+  @Test
+  void refusedRevertNamesTheBusyKeyAndOffersTheRest() throws IOException {
+    long good = put("busy/config/mode", "good");
+    put("busy/config/mode", "bad");
+    put("busy/heartbeat", "1");
+    open("changes/busy/");
+    page.click("Revert folder to before revision " + (good + 1));
+    page.awaitText("dialog .preview", "busy/heartbeat");
+    put("busy/heartbeat", "2");
+    page.click("Revert");
+    page.awaitText("dialog .problem", "busy/heartbeat has changed");
+    page.click("busy/config/");
+    page.awaitText("dialog", "changes 1 key under busy/config/");
+    put("busy/heartbeat", "3");
+    page.confirm("Revert");
+    assertEquals(
+        List.of("good", "3"), List.of(valueOf("busy/config/mode"), valueOf("busy/heartbeat")));
+  }
+
+  @Test
+  void deletionThatStopsHalfwaySaysSoAndIsRevertedWhole() throws IOException {
+    TreeWriter other = new TreeWriter(node);
+    for (String path : List.of("/half", "/half/kept", "/half/sibling", "/half/tree")) {
+      other.create(path, "old");
+    }
+    for (int folder = 0; folder < 10; folder++) {
+      String parent = "/half/tree/f" + folder;
+      other.create(parent, "");
+      String nodes =
+          IntStream.range(0, 1_000)
+              .mapToObj(i -> "{'path':'" + parent + "/n" + i + "'}")
+              .collect(Collectors.joining(","));
+      post("/v1/tree/import", "{'nodes':[" + nodes + "]}");
+    }
+    open("tree/half/tree");
+    page.click("Delete subtree");
+    page.awaitText("dialog", "10,011 nodes");
+    other.set("/half/tree", "new");
+    other.set("/half/sibling", "new");
+    other.delete("/half/kept");
+    page.click("Delete");
+    page.awaitMatch("dialog .problem", "has stopped after [1-9],\\d{3} nodes");
+    page.confirm("Cancel");
+
+    page.go("tree/half?tab=history");
+    page.click("Revert to before");
+    page.awaitText("dialog", "This deletion took several revisions");
+    page.confirm("Revert");
+
+    JsonNode tree = get("/v1/tree/nodes/half/tree?limit=1");
+    assertEquals(10_011, tree.get("nodes").asInt());
+    assertEquals("new", tree.get("data").asText());
+  }
+
+  @Test
+  void revertToBeforeADeletionLeavesLaterChangesOfSiblingsAlone() throws IOException {
+    TreeWriter client = new TreeWriter(node);
+    for (String path : List.of("/two", "/two/gone", "/two/other", "/two/sibling")) {
+      client.create(path, "old");
+    }
+    long deletion = client.delete("/two/gone");
+    TreeWriter other = new TreeWriter(node);
+    other.set("/two/sibling", "new");
+    other.delete("/two/other");
+    open("tree/two?tab=history");
+    page.click("Revert to before revision " + deletion);
+    page.confirm("Revert");
+    assertEquals("old", get("/v1/tree/nodes/two/gone").get("data").asText());
+    assertEquals("new", get("/v1/tree/nodes/two/sibling").get("data").asText());
+    assertEquals(404, http.get("/v1/tree/nodes/two/other").status());
   }
 
   @Test

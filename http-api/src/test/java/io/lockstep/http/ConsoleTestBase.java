@@ -37,6 +37,8 @@ abstract class ConsoleTestBase {
           "elections",
           "semaphores",
           "shards",
+          "ids",
+          "jobs",
           "tree",
           "leases",
           "usage");

@@ -18,15 +18,18 @@ final class ZnodeRevertPreview {
   private final RevertTarget target;
   private final long revision;
   private final int limit;
+  private final boolean onlyDeleted;
   private final ZnodeRevertPlan plan;
   private final ZnodeRevertTotals totals = new ZnodeRevertTotals();
   private final List<ZnodeRevertPlan.Change> firstChanges = new ArrayList<>();
 
-  ZnodeRevertPreview(TreeReader reader, String path, RevertTarget target, int limit) {
+  ZnodeRevertPreview(
+      TreeReader reader, String path, RevertTarget target, int limit, boolean onlyDeleted) {
     this.reader = reader;
     this.target = target;
     this.revision = target.in(reader.view);
     this.limit = limit;
+    this.onlyDeleted = onlyDeleted;
     this.plan =
         reader.plan(new ZnodeRevertPlan.Target(path, revision, reader.view.revision()), path);
   }
@@ -37,6 +40,9 @@ final class ZnodeRevertPreview {
   }
 
   private boolean take(ZnodeRevertPlan.Change change) {
+    if (onlyDeleted && change.isUpdate()) {
+      return true;
+    }
     totals.add(change);
     if (firstChanges.size() < Math.min(limit, totals.visible())) {
       firstChanges.add(change);

@@ -39,18 +39,20 @@ public final class ZnodeRevertResource {
     TreeReader.begin(exchange);
     String path = TreeTargets.path(exchange);
     RevertTarget target = RevertTarget.of(exchange);
+    boolean onlyDeleted = exchange.query().flag("only_deleted");
     int limit = TreeTargets.limit(exchange.query());
     TreeReader.read(
         reads,
         exchange,
         List.of(TreeReader.onSubtree(Verb.READ, path)),
-        reader -> new ZnodeRevertPreview(reader, path, target, limit).run());
+        reader -> new ZnodeRevertPreview(reader, path, target, limit, onlyDeleted).run());
   }
 
   public void revert(Exchange exchange) {
     AcceptHeader.json(exchange);
     String path = TreeTargets.path(exchange);
     boolean all = exchange.query().flag("all");
+    boolean onlyDeleted = exchange.query().flag("only_deleted");
     exchange.query().finish();
     if (path.equals(ZnodePaths.ROOT) && !all) {
       throw new ProblemException(
@@ -74,7 +76,7 @@ public final class ZnodeRevertResource {
           reads,
           exchange,
           List.of(TreeReader.onSubtree(Verb.READ, path), TreeReader.onSubtree(Verb.WRITE, path)),
-          reader -> new Step(reader, target, from, json).run());
+          reader -> new Step(reader, target, from, json, onlyDeleted).run());
     });
   }
 
@@ -84,17 +86,24 @@ public final class ZnodeRevertResource {
     private final ZnodeRevertPlan.Target target;
     private final String from;
     private final JsonBody body;
+    private final boolean onlyDeleted;
     private final ZnodeRevertPlan plan;
     private final ZnodeRevertStep step = new ZnodeRevertStep();
     private final ZnodeRevertTotals totals = new ZnodeRevertTotals();
 
-    Step(TreeReader reader, ZnodeRevertPlan.Target target, String from, JsonBody body) {
+    Step(
+        TreeReader reader,
+        ZnodeRevertPlan.Target target,
+        String from,
+        JsonBody body,
+        boolean onlyDeleted) {
       RevertTarget.requireInHistory(reader.view, target.revision());
       RevertTarget.requireInHistory(reader.view, target.previewRevision());
       this.reader = reader;
       this.target = target;
       this.from = from;
       this.body = body;
+      this.onlyDeleted = onlyDeleted;
       this.plan = reader.plan(target, from);
     }
 
@@ -104,7 +113,8 @@ public final class ZnodeRevertResource {
 
     private boolean take(ZnodeRevertPlan.Change change) {
       return switch (change) {
-        case ZnodeRevertPlan.Restore restore -> step.add(restore);
+        case ZnodeRevertPlan.Restore restore ->
+            (onlyDeleted && restore.isUpdate()) || step.add(restore);
         case ZnodeRevertPlan.Skip skip -> {
           totals.add(skip);
           yield true;

@@ -48,7 +48,12 @@ public final class ZnodeRevertPlan {
   }
 
   /** The decision about one node. */
-  public sealed interface Change {}
+  public sealed interface Change {
+    /** Whether this changes a node that exists. */
+    default boolean isUpdate() {
+      return this instanceof Restore restore && restore.current() != null;
+    }
+  }
 
   /**
    * The node is created or updated.

@@ -142,6 +142,7 @@ class TreeCommandsIT {
     assertLines(done, "create /app/db/url", "\\+ postgres://db1", "Reverted 4 nodes at .*");
     assertArrayEquals("on".getBytes(UTF_8), curator.getData().forPath("/app/mode"));
     curator.setData().forPath("/app/mode", "off".getBytes(UTF_8));
+    assertLines(run("revert", "/app", "--to", before, "--only-deleted"), "Nothing to revert.");
     assertLines(run("revert", "/app", "--to", before, "-y"), "update /app/mode", "- off", "\\+ on");
     assertLines(run("revert", "/app", "--to", before), "Nothing to revert.");
   }

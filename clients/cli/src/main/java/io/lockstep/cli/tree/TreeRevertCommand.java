@@ -64,6 +64,11 @@ public final class TreeRevertCommand extends ClusterCommand {
   @Option(names = "--all", description = "Allow the path /, which covers every node.")
   boolean all;
 
+  @Option(
+      names = "--only-deleted",
+      description = "With --to: bring back deleted nodes, and leave the others as they are.")
+  boolean onlyDeleted;
+
   @Mixin final Confirmation confirmation = new Confirmation();
 
   @Option(
@@ -78,6 +83,9 @@ public final class TreeRevertCommand extends ClusterCommand {
   protected int run() throws IOException {
     if ((to == null) == (backup == null)) {
       throw CommandException.usage("give either --to or --from-backup");
+    }
+    if (onlyDeleted && to == null) {
+      throw CommandException.usage("--only-deleted needs --to");
     }
     confirmation.check(output());
     if (path.equals("/") != all) {
@@ -125,7 +133,10 @@ public final class TreeRevertCommand extends ClusterCommand {
   }
 
   private Json preview(TreeApi tree, PastPoint point, Times times) {
-    ApiRequest request = tree.get("revert", path).query("limit", TreeApi.limit(limit));
+    ApiRequest request =
+        tree.get("revert", path)
+            .query("limit", TreeApi.limit(limit))
+            .query("only_deleted", onlyDeleted ? true : null);
     point.refuseIfMeantAsTime(api());
     try {
       return tree.call(point.addTo(request, "to_revision", "to_time"));
@@ -221,6 +232,10 @@ public final class TreeRevertCommand extends ClusterCommand {
             .put("preview_revision", preview.number("revision"))
             .put("from", from);
     ApiRequest request = tree.request(ApiRequest::post, "revert", path);
-    return request.query("all", all ? true : null).body(body).retry(Retry.KEYED);
+    return request
+        .query("all", all ? true : null)
+        .query("only_deleted", onlyDeleted ? true : null)
+        .body(body)
+        .retry(Retry.KEYED);
   }
 }

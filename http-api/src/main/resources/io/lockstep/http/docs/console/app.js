@@ -2,6 +2,7 @@
 import { token } from "./api.js";
 import { Changes } from "./changes.js";
 import { Health } from "./health.js";
+import { Ids } from "./ids.js";
 import { Jobs } from "./jobs.js";
 import { Keys } from "./keys.js";
 import { Leases } from "./leases.js";
@@ -33,6 +34,7 @@ const VIEWS = {
   ...Object.fromEntries(Object.entries(KINDS).map(([view, { title, on }]) => [view, { title, on, View: LocksOrLock }])),
   jobs: { title: "Jobs", View: Jobs, on: ["lock", "once"] },
   shards: { title: "Shards", View: Shards, on: "shard" },
+  ids: { title: "Ids", View: Ids, on: ["sequence", "worker"] },
   tree: { title: "ZooKeeper", View: Tree, on: "tree" },
   leases: { title: "Leases", View: Leases },
   usage: { title: "Usage", View: Usage },
@@ -42,13 +44,20 @@ const VIEWS = {
 
 const mayOpen = (view, session) => Boolean(session.auth) && (!view.on || [view.on].flat().some((kind) => session.may.any(kind, "read")));
 
+const viewsOf = (session) => Object.entries(VIEWS).filter(([, view]) => mayOpen(view, session));
+
+/** A phone shows the list in place of the links. */
 const Navigation = ({ session, route }) => html`
   <div class="side">
     <a class="brand" href=${link("overview")}><img src="docs/console/icon.svg" alt="" />Lockstep <small>${session.node}</small></a>
     <nav aria-label="Views">
-      ${Object.entries(VIEWS).filter(([, view]) => mayOpen(view, session)).map(([name, view]) =>
+      ${viewsOf(session).map(([name, view]) =>
         html`<a href=${link(name)} aria-current=${name === route.view ? "page" : undefined}>${view.title}</a>`)}
     </nav>
+    ${session.auth && html`
+      <select aria-label="View" value=${route.view} onChange=${({ target }) => location.assign(link(target.value))}>
+        ${viewsOf(session).map(([name, view]) => html`<option value=${name}>${view.title}</option>`)}
+      </select>`}
     <div class="account">
       ${session.auth && html`<span id="user">${visible(session.auth.user)}</span>`}
       ${token.get()
@@ -89,7 +98,7 @@ function App() {
   const main = useRef();
   const [dialog, openDialog] = useState(null);
   const [notice, announce] = useState("");
-  const session = { ...useLiveSession(), openDialog, announce };
+  const session = { ...useLiveSession(), openDialog, announce, notice };
   useEffect(() => {
     const timer = setTimeout(() => announce(""), NOTICE_MILLIS);
     return () => clearTimeout(timer);

@@ -5,7 +5,7 @@ import { count, duration, elapsed, fullTime, number, relative, time } from "./fo
 import { useLive, useSession } from "./live.js";
 import { bytesOf, visible } from "./names.js";
 import { link } from "./route.js";
-import { Badge, Card, Facts, Filter, html, Loaded, Name, Pages, Table, Tabs, textIfAny, Warning } from "./ui.js";
+import { Badge, Card, Facts, Filter, html, Loaded, Name, Pages, Partial, Table, Tabs, textIfAny, Warning } from "./ui.js";
 
 const ROWS_MAX = 100;
 const STRIP_RUNS = 20;
@@ -105,7 +105,7 @@ async function readJobs(prefix) {
 }
 
 function JobList({ query: { prefix = "", show, after } }) {
-  const { tick, hasLeader } = useSession();
+  const { tick, hasLeader, may } = useSession();
   const live = useLive(() => readJobs(prefix), [prefix], Math.floor(tick / TICKS));
   const start = Number(after) || 0;
   const onlyProblems = show === "problems";
@@ -117,6 +117,7 @@ function JobList({ query: { prefix = "", show, after } }) {
       <div class="jobs">
         <${Card} title="${count(jobs.length, "job")}, ${number(problems.length)} with problems" aside=${html`
           <${Tabs} name="Jobs to show" options=${[["All", link("jobs", "", { prefix }), !onlyProblems], ["Problems", link("jobs", "", { prefix, show: "problems" }), onlyProblems]]} />`}>
+          <${Partial} may=${may} on=${["lock", "once"]} prefix=${prefix} objects="jobs" />
           ${full && html`<${Warning}>The list is full, so it may lack new jobs. Forget those that are retired.<//>`}
           <${Table} rows=${rows.slice(start, start + ROWS_MAX)} id=${(job) => `${job.kind} ${job.name}`} columns=${JOB_COLUMNS}
             empty=${empty} />

@@ -75,10 +75,17 @@ function Lease({ id }) {
     <${CommandLine} line=${command("lease show", [id], { stale: !session.hasLeader })} />`;
 }
 
+/** The text of the filter is an id if a lease has it, and otherwise a label. */
+async function readLeases(query) {
+  const id = query.label.trim().toLowerCase();
+  const lease = /^[0-9a-f]{17,32}$/.test(id) && (await read(nameUrl("/v1/leases", id)).catch(() => null));
+  return lease ? { leases: [lease] } : read(url("/v1/leases", { ...query, limit: ROWS_MAX }));
+}
+
 function LeaseList({ query: { label = "", after } }) {
   const session = useSession();
   const mine = !session.may.any("lease", "read");
-  const live = useLive(() => read(url("/v1/leases", { label, after, mine, limit: ROWS_MAX })), [label, after, mine]);
+  const live = useLive(() => readLeases({ label, after, mine }), [label, after, mine]);
   const columns = {
     Lease: ({ id }) => html`<${Name} name=${fromText(id)} href=${link("leases", fromText(id))} />`,
     User: (lease) => textIfAny(lease.user),
@@ -92,7 +99,7 @@ function LeaseList({ query: { label = "", after } }) {
   return html`
     <div class="title">
       <h1>${mine ? "Your leases" : "Leases"}</h1>
-      <${Filter} name="A label, or label=value" value=${label} linkTo=${(label) => link("leases", "", { label })} />
+      <${Filter} name="An id, label or label=value" value=${label} linkTo=${(label) => link("leases", "", { label })} />
     </div>
     <section class="card">
       <${Loaded} live=${live}>${(page) => html`

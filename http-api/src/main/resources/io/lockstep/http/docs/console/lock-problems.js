@@ -22,12 +22,13 @@ export function LockProblems({ kind, name, prefix }) {
   const { tick } = useSession();
   const { data } = useLive(
     () => read(url("/v1/lock-reports/problems", { kind, name, prefix })), [kind, name, prefix], Math.floor(tick / TICKS));
-  return data?.items.length > 0 && html`
-    <${Card} title="Problems of locks">
-      ${data.items.map((item) => html`
+  const groups = Map.groupBy(data?.items ?? [], (item) => (item.problem in JOB_PROBLEMS ? "jobs" : "locks"));
+  return [...groups].map(([objects, items]) => html`
+    <${Card} key=${objects} title="Problems of ${objects}">
+      ${items.map((item) => html`
         <${Warning}>
           <${Text} of=${`${item.text}.`} /> ${!name && html`<a href=${detailsOf(item)}>Details</a>`}
         <//>`)}
-      ${(data.more || !data.complete) && html`<${Note}>Further locks may have problems.<//>`}
-    <//>`;
+      ${(data.more || !data.complete) && html`<${Note}>Further ${objects} may have problems.<//>`}
+    <//>`);
 }

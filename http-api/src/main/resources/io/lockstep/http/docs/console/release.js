@@ -103,7 +103,7 @@ export function Release({ view, name, holder }) {
   const [text, setText] = useState("");
   const reason = fromText(text.trim());
   const { on, held } = KINDS[view];
-  const preview = usePreview(() => readRelease(view, name, holder));
+  const preview = usePreview(() => readRelease(view, name, holder), ({ endsLease, lists, hidden }) => [endsLease, lists, hidden]);
   const selection = { force: true, token: holder.token, lease: holder.lease };
   return html`
     <${Confirm} title="Release ${label(name)} by force?" verb="Release by force" danger preview=${preview} ready=${reason !== ""}

@@ -10,6 +10,7 @@ import { bytesOf, folderOf, label, visible } from "./names.js";
 import { Badge, Field, html, Loaded, Name, Note, Warning } from "./ui.js";
 
 const ROWS_MAX = 50;
+const OFFERS_MAX = 5;
 export const TONES = { create: "good", update: "accent", delete: "bad", skip: "warn" };
 
 const total = (preview) => preview.created + preview.updated + preview.deleted;
@@ -110,11 +111,25 @@ export function Undo({ revision, prefix }) {
     <//>`;
 }
 
+/** The widest prefixes below `prefix` that have changes of the preview, and lack the key `busy`. */
+function narrowerPrefixes(prefix, busy, preview) {
+  const beside = (key) => {
+    let end = prefix.length;
+    do {
+      end = key.indexOf("/", end) + 1 || key.length;
+    } while (end < key.length && busy.startsWith(key.slice(0, end)));
+    return key.slice(0, end);
+  };
+  const prefixes = preview.changes.map((change) => beside(bytesOf(change, "key"))).filter((each) => !busy.startsWith(each));
+  return [...new Set(prefixes)].slice(0, OFFERS_MAX);
+}
+
 export function Revert(initial) {
   const [prefix, setPrefix] = useState(initial.prefix);
   const [typed, setTo] = useState(initial.to);
   const [round, setRound] = useState(0);
   const [typing, setTyping] = useState(false);
+  const [busy, setBusy] = useState();
   const to = typed.trim();
   // The preview stays as the user has seen it. The node refuses the revert if keys change after it.
   const live = useLive(async () => to && readRevert((query) => keyUrl("/v1/revert/", prefix, query), to, initial.to), [prefix, to, round], 0);
@@ -127,11 +142,17 @@ export function Revert(initial) {
     set(value);
     setTyping(false);
   };
+  function conflict({ body }) {
+    const key = bytesOf(body, "key");
+    setBusy(key);
+    return `${key === undefined ? "keys have" : `the key ${label(key)} has`} changed since the preview, so nothing was reverted. Check the new preview`;
+  }
+  const offers = preview && busy?.startsWith(prefix) ? narrowerPrefixes(prefix, busy, preview) : [];
   return html`
     <${Confirm} title="Revert ${prefix ? label(prefix) : "all keys"}?" verb="Revert" danger run=${run}
       ready=${!typing && Boolean(preview) && total(preview) > 0} done=${preview && `Reverted ${count(total(preview), "key")}.`}
       line=${command("kv revert", [prefix], { to: preview?.to_revision ?? to, all: prefix === "" })}
-      conflict="keys have changed since the preview, so nothing was reverted. Check the new preview" onConflict=${() => setRound(round + 1)}>
+      conflict=${conflict} onConflict=${() => setRound(round + 1)}>
       <div class="fields" onInput=${() => setTyping(true)}>
         <label>Keys that start with <${Field} value=${prefix} onChange=${entered(setPrefix)} /></label>
         <label>Back to a revision, 05:46, or 15m ago <${Field} value=${typed} onChange=${entered(setTo)} /></label>
@@ -145,5 +166,10 @@ export function Revert(initial) {
           ${preview.requested_time && ` That was the state at ${fullTime(preview.requested_time)}.`}
         <//>`}
       <//>
+      ${offers.length > 0 && html`
+        <p class="offers">
+          If <${Name} name=${busy} /> keeps changing, revert only a part:
+          ${offers.map((offer) => html` <button type="button" onClick=${() => setPrefix(offer)}>${label(offer)}</button>`)}
+        </p>`}
     <//>`;
 }

@@ -137,18 +137,32 @@ function EditRole({ role }) {
   // Users can have the name of a role before it exists.
   const preview = usePreview(async () => (await readAllUsers())
     .map(({ user, roles, unknown_roles: unknown = [] }) => ({ user, roles: role ? roles.filter((each) => each === name) : unknown }))
-    .filter(({ roles }) => roles.length > 0));
+    .filter(({ roles }) => roles.length > 0), (users) => usersWith(name, users));
+  // After a conflict, the dialog saves on top of the other permissions.
+  const [rival, setRival] = useState();
+  const overwrites = rival?.name === name;
+  const seen = overwrites ? rival.permissions : role && allOf(role);
+  async function conflict({ message }) {
+    const present = await getIfExists(roleUrl(name)).catch(() => undefined);
+    if (present !== undefined && JSON.stringify(present ? allOf(present) : undefined) !== JSON.stringify(seen)) {
+      setRival({ name, permissions: present ? allOf(present) : undefined });
+    }
+    return message;
+  }
   const allow = permissions.map(toOption);
   const replace = (old, ...next) => setPermissions(permissions.flatMap((each) => (each === old ? next : [each])));
   async function run(send) {
-    const present = await requireUnchanged(roleUrl(name), "permissions", role && allOf(role), allOf);
+    const present = await requireUnchanged(roleUrl(name), "permissions", seen, allOf);
     await send("PUT", roleUrl(name), { ...unknownOf(present ?? {}, /^(role|(tree_)?permissions)$/), permissions: permissions.map(toJson) });
   }
   return html`
-    <${Confirm} title=${role ? `Edit ${visible(name)}` : "New role"} verb="Save" ready=${name !== "" && permissions.every(isComplete)} run=${run}
-      preview=${preview} conflict=${({ message }) => message}
+    <${Confirm} title=${role ? `Edit ${visible(name)}` : "New role"} verb=${overwrites && seen ? "Overwrite" : "Save"} danger=${overwrites && Boolean(seen)} ready=${name !== "" && permissions.every(isComplete)} run=${run}
+      preview=${preview} conflict=${conflict}
       done="Saved ${visible(name)}." line=${allow.length > 0 && !allow.includes(null) && command("role put", [fromText(name || "ROLE")], { allow })}>
       ${!role && html`<${Input} title="Name" required value=${typed} onChange=${setName} />`}
+      ${overwrites && (seen
+        ? html`<p>The role now has ${count(seen.length, "permission")}. Yours replace them.</p><${Permissions} of=${seen} />`
+        : html`<p>Somebody has deleted the role. Save creates it again.</p>`)}
       <ol class="permissions">
         ${permissions.map((each) => html`
           <${PermissionFields} key=${each.id} permission=${each} onChange=${(next) => replace(each, next)} onRemove=${() => replace(each)} />`)}

@@ -50,7 +50,7 @@ export function Resize({ name, group: opened }) {
 const useWorker = (name, worker) => usePreview(async () => {
   const found = (await getIfExists(groupUrl(name, { worker: fromText(worker) })))?.workers[0];
   return found ? { state: found.state, lease: found.lease, owned: found.owned, reserved: found.reserved } : null;
-});
+}, ({ lease }) => [lease]);
 
 export function DrainWorker({ name, worker: { worker, draining } }) {
   const preview = useWorker(name, worker);

@@ -9,6 +9,12 @@ const JSON_WEB_TOKEN = /^[\w-]+\.[\w-]+\.[\w-]+$/;
 
 const MALFORMED = "this is not a token. A token has the form lockstep_ID_SECRET: check that you have copied all of it";
 
+/** The auth token in the text that a user has entered; null if it has none. */
+export function tokenIn(text) {
+  const value = text.trim().replace(/^Bearer\s+/i, "");
+  return OF_CLUSTER.test(value) || JSON_WEB_TOKEN.test(value) ? value : null;
+}
+
 /** Loads the page again, so that no data of the previous user stays. */
 export function switchUser(value) {
   token.set(value);
@@ -21,8 +27,8 @@ export function SignIn({ problem }) {
   useEffect(() => field.current.focus(), []);
   const submit = (event) => {
     event.preventDefault();
-    const value = field.current.value.trim().replace(/^Bearer\s+/i, "");
-    if (!OF_CLUSTER.test(value) && !JSON_WEB_TOKEN.test(value)) {
+    const value = tokenIn(field.current.value);
+    if (!value) {
       setMalformed(true);
       return;
     }

@@ -5,7 +5,7 @@ import { clock, count, fullTime, roundedUp, time } from "./format.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf, label, visible } from "./names.js";
 import { link } from "./route.js";
-import { Card, html, Loaded, Note, Tabs } from "./ui.js";
+import { Card, html, Loaded, Note, Partial, Tabs } from "./ui.js";
 
 const PERIODS = ["1m", "15m", "1h", "12h", "24h"];
 const LANES_MAX = 40;
@@ -58,7 +58,7 @@ function Lanes({ view, report, linkTo }) {
 }
 
 export function Timeline({ kind, route: { view, name, query } }) {
-  const { tick } = useSession();
+  const { tick, may } = useSession();
   const { since = "1h", until } = query;
   const prefix = name ? undefined : query.prefix;
   const linkTo = (period) => link(view, name, { prefix, sort: query.sort, ...period });
@@ -68,6 +68,7 @@ export function Timeline({ kind, route: { view, name, query } }) {
   const periods = PERIODS.map((period) => [period, linkTo({ since: period }), since === period]);
   return html`
     <${Card} title="Timeline" aside=${html`<${Tabs} name="Period" options=${periods} />`}>
+      ${!name && html`<${Partial} may=${may} on=${kind} prefix=${prefix} objects=${view} />`}
       <${Loaded} live=${live}>${(report) => html`<${Lanes} view=${view} report=${report} linkTo=${linkTo} />`}<//>
     <//>`;
 }

@@ -13,14 +13,16 @@ const isSignedInWith = (auth, token) => auth?.credential === `token ${token.id}`
 
 function Secret({ user, token }) {
   const element = useRef();
+  const [asked, setAsked] = useState(false);
   const close = (event) => {
     event.preventDefault();
     element.current.close();
   };
   return html`
-    <${Modal} title="The new token of ${visible(user)}" element=${element} onSubmit=${close}>
+    <${Modal} title="The new token of ${visible(user)}" element=${element} onSubmit=${close} isPrecious=${() => true} onAsk=${() => setAsked(true)}>
       <p>Copy the token now. The cluster stores only a hash, so it cannot show the token again.</p>
       <${Copyable} text=${token} kind="secret" />
+      ${asked && html`<${Warning}>Have you copied the token? Done closes this dialog for good.<//>`}
       <footer><button class="primary">Done</button></footer>
     <//>`;
 }

@@ -1,11 +1,18 @@
-// Finds where the deletion of a subtree began. A large one takes several revisions, and ZooKeeper's deleteall one for each batch.
+// Finds the extent of the deletion of a subtree. A large one takes several revisions, and ZooKeeper's deleteall one for each batch.
 import { get } from "./api.js";
 import { fromText } from "./names.js";
-import { parentOf, treeUrl } from "./tree-api.js";
+import { below, parentOf, treeUrl } from "./tree-api.js";
 
 /** A longer pause separates two deletions. */
 const PAUSE_MILLIS_MAX = 30_000;
 const PAGE_MAX = 1000;
+
+/** A revision that deletes this many nodes, but not their common parent, is a step of a larger deletion. */
+const STEP_NODES_MIN = 100;
+
+const isWithin = (path, top) => path === top || path.startsWith(below(top));
+
+const commonParent = (one, other) => (isWithin(other, one) ? one : commonParent(parentOf(one), other));
 
 const isDeletionBy = (writer, change) => change?.type === "delete" && change.author === writer.author && change.session === writer.session;
 
@@ -22,20 +29,59 @@ async function topOf(subtree, deletion) {
   return top;
 }
 
-/** The first revision of the deletion to which the change `deletion` in the history of `subtree` belongs. */
-export async function firstRevisionOf(subtree, deletion) {
-  const top = await topOf(subtree, deletion);
-  let first = deletion;
-  // This position is the first change of a revision, so a page leaves out the rest of that revision.
-  for (let after = `${first.revision}.0`; after;) {
-    const page = await get(treeUrl("changes", top, { subtree: true, order: "newest", after, limit: PAGE_MAX }));
+/** The changes of `subtree` that the query selects, until a pause in the deletions of `writer`. */
+async function* deletionsBy(writer, subtree, query) {
+  let last = Date.parse(writer.time);
+  let page;
+  do {
+    page = await get(treeUrl("changes", subtree, { subtree: true, limit: PAGE_MAX, ...query, ...(page && { after: page.next }) }));
     for (const change of page.changes.filter(({ type }) => type !== "expire")) {
-      if (!isDeletionBy(deletion, change) || Date.parse(first.time) - Date.parse(change.time) > PAUSE_MILLIS_MAX) {
-        return first.revision;
+      const isOwn = change.author === writer.author && change.session === writer.session;
+      if (Math.abs(Date.parse(change.time) - last) > PAUSE_MILLIS_MAX || (isOwn && change.type === "create" && change.revision !== writer.revision)) {
+        return;
       }
-      first = change;
+      if (isDeletionBy(writer, change)) {
+        last = Date.parse(change.time);
+        yield change;
+      }
     }
-    after = page.more && `${page.changes.at(-1).revision}.0`;
+  } while (page.more);
+}
+
+/** Sums up the deletions of each revision: their common parent `top`, and whether a further step must follow. */
+async function revisionsOf(deletions) {
+  const revisions = new Map();
+  for await (const { revision, path } of deletions) {
+    const node = fromText(path);
+    const known = revisions.get(revision) ?? { top: node, nodes: 0 };
+    const top = commonParent(known.top, node);
+    const nodes = known.nodes + 1;
+    const isWhole = top === node || (top === known.top && known.isWhole);
+    revisions.set(revision, { revision, top, nodes, isWhole, isStep: !isWhole && nodes >= STEP_NODES_MIN });
   }
-  return first.revision;
+  return [...revisions.values()];
+}
+
+/**
+ * The deletion to which the change `deletion` in the history of `subtree` belongs: its `first`
+ * revision, and the smallest subtree `top` that has its nodes. It may have stopped halfway.
+ */
+export async function extentOf(subtree, deletion) {
+  const [own, ...earlier] = await revisionsOf(deletionsBy(deletion, subtree, { order: "newest", after: `${deletion.revision + 1}.0` }));
+  let top = commonParent(own.top, await topOf(subtree, deletion));
+  let previous = own;
+  for (const later of own.isStep ? await revisionsOf(deletionsBy(deletion, subtree, { since: deletion.revision })) : []) {
+    if (previous.isStep) {
+      top = commonParent(top, later.top);
+      previous = later;
+    }
+  }
+  let first = own.revision;
+  for (const step of earlier) {
+    if (step.isStep || isWithin(step.top, top)) {
+      top = commonParent(top, step.top);
+      first = step.revision;
+    }
+  }
+  return { first, top };
 }

@@ -4,7 +4,7 @@ import { Confirm } from "./dialog.js";
 import { Diff } from "./diff.js";
 import { editorFor, enterLeadsToValue, Rival, ValueField } from "./edit.js";
 import { count, size } from "./format.js";
-import { useMemo, useState } from "./lib/hooks.js";
+import { useMemo, useRef, useState } from "./lib/hooks.js";
 import { useLive } from "./live.js";
 import { fromText, label } from "./names.js";
 import { below, dataOf, nodeLink, parentOf, treeCommand, treeUrl } from "./tree-api.js";
@@ -53,21 +53,25 @@ export function EditNode({ path, node: opened }) {
 export function DeleteNodes({ path }) {
   const [round, setRound] = useState(0);
   const live = useLive(() => get(treeUrl("subtrees", path, { limit: PATHS_SHOWN })), [path], round);
+  const deleted = useRef(0);
+  const gone = () => (deleted.current > 0 ? ` after ${count(deleted.current, "node")}. To get these back, revert the deletion in the history` : "");
   async function run(send) {
     const target = treeUrl("subtrees", path, { preview_revision: live.data.revision });
-    let deleted = 0;
     for (let more = true; more;) {
-      const step = await send("DELETE", target);
-      deleted += step.deleted;
+      const step = await send("DELETE", target).catch((problem) => {
+        problem.message += gone() && `. The deletion has stopped${gone()}`;
+        throw problem;
+      });
+      deleted.current += step.deleted;
       more = step.more;
     }
     location.assign(nodeLink(parentOf(path)));
-    return deleted;
+    return deleted.current;
   }
   return html`
-    <${Confirm} title="Delete ${label(path)}?" verb="Delete" danger run=${run} done=${(deleted) => `Deleted ${count(deleted, "node")}.`}
+    <${Confirm} title="Delete ${label(path)}?" verb="Delete" danger run=${run} done=${(total) => `Deleted ${count(total, "node")}.`}
       ready=${live.data?.ephemeral === 0 && live.data.denied === 0} line=${treeCommand("delete", path, { recursive: true })}
-      conflict="the subtree has changed, so the deletion has stopped. Check the new preview" onConflict=${() => setRound(round + 1)}>
+      conflict=${() => `the subtree has changed, so the deletion has stopped${gone()}. Check the new preview`} onConflict=${() => setRound(round + 1)}>
       <${Loaded} live=${live}>${(preview) => html`
         <p>This deletes <b>${count(preview.nodes, "node")}</b> with ${size(preview.bytes)}. You can revert the subtree until its history is compacted.</p>
         <ul>

@@ -10,7 +10,7 @@ import { useLive, useSession } from "./live.js";
 import { fromText, label, visible } from "./names.js";
 import { point, readRevert, Shortened, TONES } from "./revert.js";
 import { aclText, dataOf, Hidden, mayUseSubtree, nodeLink, NodeName, treeCommand, treeUrl } from "./tree-api.js";
-import { firstRevisionOf } from "./tree-deletion.js";
+import { extentOf } from "./tree-deletion.js";
 import { SessionName } from "./tree-sessions.js";
 import { Badge, Card, Field, html, Loaded, Name, Note, Pages, Tabs } from "./ui.js";
 
@@ -38,12 +38,12 @@ const aclLine = (node) => node?.acl && fromText(`ACL ${aclText(node.acl)}`);
 const total = (totals) => totals.created + totals.updated;
 
 /** Applies each step of a revert, and returns the number of reverted nodes. */
-async function revert(send, path, preview) {
+async function revert(send, path, preview, onlyDeleted) {
   const body = { to_revision: preview.to_revision, preview_revision: preview.revision };
   let reverted = 0;
   let from;
   do {
-    const step = await send("POST", treeUrl("revert", path, { all: path === "/" && "true" }), { ...body, from }).catch((problem) => {
+    const step = await send("POST", treeUrl("revert", path, { all: path === "/" && "true", only_deleted: onlyDeleted }), { ...body, from }).catch((problem) => {
       problem.message += reverted > 0 ? `. The revert has stopped after ${count(reverted, "node")}: confirm again to continue` : "";
       throw problem;
     });
@@ -75,25 +75,28 @@ const Preview = ({ path, preview }) => html`
   ${preview.more && html`<${Note}>The first ${preview.changes.length} of ${number(total(preview) + preview.skipped)} nodes.<//>`}
   <${Hidden} page=${preview} noun="node" />`;
 
-/** Reverts a subtree to the revision or time `to`, or to before the whole deletion to which the change `deletion` belongs. */
-export function RevertNodes({ path, deletion, ...initial }) {
-  const start = useLive(async () => (deletion ? String((await firstRevisionOf(path, deletion)) - 1) : initial.to), [], 0);
+/** Reverts a subtree to the revision or time `to`. With the change `deletion`, it only brings back the nodes of that whole deletion. */
+export function RevertNodes({ path: viewed, deletion, ...initial }) {
+  const start = useLive(async () => (deletion ? extentOf(viewed, deletion) : {}), [], 0);
+  const { first, top: path = viewed } = start.data ?? {};
+  const onlyDeleted = Boolean(deletion);
   const [own, setTyped] = useState();
   const [typing, setTyping] = useState(false);
-  const typed = own ?? start.data ?? "";
+  const typed = own ?? (!deletion ? initial.to : first ? String(first - 1) : "");
   const to = typed.trim();
-  const live = useLive(async () => to && readRevert((query) => treeUrl("revert", path, query), to, initial.to, ""), [to], 0);
+  const urlOf = (query) => treeUrl("revert", path, { ...query, only_deleted: onlyDeleted });
+  const live = useLive(async () => to && readRevert(urlOf, to, initial.to, ""), [to, path], 0);
   const preview = live.data;
-  const first = Number(start.data) + 1;
   const entered = (value) => {
     setTyped(value);
     setTyping(false);
   };
   return html`
-    <${Confirm} title="Revert ${path === "/" ? "the whole tree" : label(path)}?" verb="Revert" danger run=${(send) => revert(send, path, preview)}
-      ready=${!typing && Boolean(preview) && total(preview) > 0} line=${treeCommand("revert", path, { to: preview?.to_revision ?? to, all: path === "/" })}
+    <${Confirm} title="Revert ${path === "/" ? "the whole tree" : label(path)}?" verb="Revert" danger run=${(send) => revert(send, path, preview, onlyDeleted)}
+      ready=${!typing && Boolean(preview) && total(preview) > 0} line=${treeCommand("revert", path, { to: preview?.to_revision ?? to, all: path === "/", "only-deleted": onlyDeleted })}
       done=${(reverted) => `Reverted ${count(reverted, "node")}.${reverted < total(preview) ? " The others have changed since the preview." : ""}`}>
       <label onInput=${() => setTyping(true)}>Back to a revision, 05:46, or 15m ago <${Field} value=${typed} onChange=${entered} /></label>
+      ${onlyDeleted && html`<${Note}>Only deleted nodes return. The others keep their data and ACLs.<//>`}
       ${own === undefined && first < deletion?.revision &&
         html`<${Note}>This deletion took several revisions. It began in revision ${first}, so the revert goes back to before that.<//>`}
       <${Loaded} live=${own === undefined && !start.data ? start : live}>${() =>

@@ -1,5 +1,5 @@
 // The parts that all views use. Preact sets each interpolated value as text, never as markup.
-import { percent } from "./format.js";
+import { list, percent } from "./format.js";
 import { useEffect, useLayoutEffect, useRef, useState } from "./lib/hooks.js";
 import htm from "./lib/htm.js";
 import { h } from "./lib/preact.js";
@@ -19,8 +19,11 @@ export const Note = ({ children }) => html`<p class="note">${children}</p>`;
 
 export const Badge = ({ tone = "", children }) => html`<span class="badge ${tone}">${children}</span>`;
 
+/** A blank at either end of a name would be invisible. */
+const withBlanks = (name) => label(name).replace(/^ +| +$/g, (blanks) => "␣".repeat(blanks.length));
+
 export const Name = ({ name, href }) =>
-  href ? html`<a class="name" href=${href}>${label(name)}</a>` : html`<span class="name">${label(name)}</span>`;
+  href ? html`<a class="name" href=${href}>${withBlanks(name)}</a>` : html`<span class="name">${withBlanks(name)}</span>`;
 
 /** Text from a user, which may be long and have no spaces. */
 export const Text = ({ of }) => html`<span class="text">${visible(of)}</span>`;
@@ -134,6 +137,13 @@ export const Filter = ({ name, value, linkTo }) => html`
 /** The names and prefixes that a list omits, each with its address. */
 export const AlsoReadable = ({ links }) => links.length > 0 && html`
   <p class="note names">You may also read: ${links.map(([name, href]) => html`<${Name} name=${name} href=${href} /> `)}</p>`;
+
+/** Says that a view lacks objects, unless the user may read all names of the kinds `on` under `prefix`. */
+export function Partial({ may, on, prefix = "", objects }) {
+  const missing = [on].flat().filter((kind) => !may.prefix(kind, "read", prefix));
+  return missing.length > 0 && html`
+    <p class="note partial">This shows only the ${objects} that your user may read. To see all, it needs ${list(missing.map((kind) => `${kind}:read`))}.</p>`;
+}
 
 /** Links to the first and the next page of a list. */
 export const Pages = ({ first, next }) =>

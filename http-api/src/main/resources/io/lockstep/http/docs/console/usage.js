@@ -6,7 +6,7 @@ import { useLive, useSession } from "./live.js";
 import { bytesOf } from "./names.js";
 import { whyEmpty } from "./permissions.js";
 import { link } from "./route.js";
-import { Card, Facts, html, Loaded, Meter, Name, Table, Text } from "./ui.js";
+import { Card, Facts, html, Loaded, Meter, Name, Note, Table, Text } from "./ui.js";
 
 const ROWS_MAX = 100;
 const NO_FOLDERS = "No folders are here.";
@@ -59,6 +59,7 @@ function Users({ users }) {
 }
 
 export function Usage({ route: { name: prefix } }) {
+  const { may } = useSession();
   const live = useLive(() => read(url("/v1/usage", { prefix })), [prefix]);
   const facts = (usage) => ({
     "Quota of the cluster": usage.quota_bytes > 0 &&
@@ -70,6 +71,7 @@ export function Usage({ route: { name: prefix } }) {
     <div class="title"><h1>${prefix ? html`<a href=${link("usage")}>Usage</a> / <${Name} name=${prefix} />` : "Usage"}</h1></div>
     <${Loaded} live=${live}>${(usage) => html`
       ${Object.values(facts(usage)).some(Boolean) && html`<section class="card"><${Facts} of=${facts(usage)} /></section>`}
+      ${!may.any("cluster", "admin") && html`<${Note}>This shows only the keys that your user may read, and only your own user. To see all, it needs cluster:admin.<//>`}
       <${Prefixes} usage=${usage} parent=${prefix} />
       ${!prefix && html`<${Users} users=${usage.users} />`}`}
     <//>
