@@ -20,10 +20,7 @@ import java.util.Set;
  * The hidden folder {@code .NAME.lockstep} beside the path of a sync. It has all that the sync
  * prepares or remembers, and a lock that keeps a second sync away.
  */
-final class WorkFolder implements AutoCloseable {
-  private final Location location;
-  private final FileChannel lock;
-
+record WorkFolder(WorkFolder.Location location, FileChannel lock) implements AutoCloseable {
   /** The absolute paths of what readers open, and of the work folder beside it. */
   record Location(Path target, Path work) {
     static Location of(String argument) throws IOException {
@@ -47,11 +44,6 @@ final class WorkFolder implements AutoCloseable {
     Path parent() {
       return Objects.requireNonNull(target.getParent());
     }
-  }
-
-  private WorkFolder(Location location, FileChannel lock) {
-    this.location = location;
-    this.lock = lock;
   }
 
   /** Creates the folder if it is missing, and takes its lock. */
@@ -98,10 +90,6 @@ final class WorkFolder implements AutoCloseable {
     } catch (OverlappingFileLockException heldByThisProcess) {
       return false;
     }
-  }
-
-  Location location() {
-    return location;
   }
 
   Path resolve(String name) {

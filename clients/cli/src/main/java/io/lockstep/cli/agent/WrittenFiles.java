@@ -1,7 +1,6 @@
 package io.lockstep.cli.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.APPEND;
 
 import io.lockstep.client.Bytes;
@@ -60,7 +59,7 @@ final class WrittenFiles {
     if (lines < 0 || lines > 2L * checksums.size() + SPARE_LINES) {
       Path next = Files.writeString(work.resolve(JOURNAL + ".next"), linesOf(checksums));
       Disk.force(next);
-      Files.move(next, work.resolve(JOURNAL), ATOMIC_MOVE);
+      Disk.replace(next, work.resolve(JOURNAL));
       Disk.force(work.location().work());
       lines = checksums.size();
     }
