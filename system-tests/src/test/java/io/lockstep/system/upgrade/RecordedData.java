@@ -21,6 +21,7 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 record RecordedData(Release release, Credentials credentials, String responses) {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final long TENTH_LEAP_FACTOR = 256;
   private static final Pattern QUOTA = Pattern.compile("\"quota_bytes\":(\\d+)");
   private static final Pattern REVISION = Pattern.compile("\"revision\":(\\d+)");
   private static final Pattern TOKEN_LIFE =
@@ -51,12 +52,17 @@ record RecordedData(Release release, Credentials credentials, String responses) 
     return Long.parseLong(REVISION.matcher(responses).results().findFirst().orElseThrow().group(1));
   }
 
-  /** The same data in a new cluster. Releases up to 0.9 began each first restore at one number. */
+  /**
+   * The same data in a new cluster. Releases up to 0.9 began each first restore at one number, and
+   * the sequences of 0.10 leaped further.
+   */
   RecordedData restoredAs(NewCluster cluster) {
+    long firstId = cluster.sequences().firstValues().id();
     String moved =
         responses
             .replace(Long.toString(1L << 41), Long.toString(cluster.revision()))
-            .replace(Long.toString(1L << 49), "" + cluster.sequences().firstValues().id());
+            .replace(Long.toString(1L << 49), Long.toString(firstId))
+            .replace(Long.toString(firstId * TENTH_LEAP_FACTOR), Long.toString(firstId));
     return new RecordedData(release, credentials, moved);
   }
 

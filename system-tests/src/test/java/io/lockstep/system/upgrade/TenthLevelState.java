@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.kv.command.Level;
 import io.lockstep.system.harness.Http;
 import java.time.Duration;
 import java.util.List;
@@ -74,6 +75,12 @@ final class TenthLevelState extends LevelState {
     JsonNode worker = administrator.post(at("worker-ids", "pool") + ":lease", WORKER);
     administrator.expect(200, "DELETE", "/v1/leases/" + worker.get("lease").asText(), "");
     return worker;
+  }
+
+  /** How far a renewal puts the limit of a worker id ahead. */
+  private Duration reachOfLimit() {
+    boolean isBounded = read("/v1/cluster").get("level").asInt() >= Level.ELEVENTH;
+    return isBounded ? Duration.ofSeconds(30) : Duration.ofDays(1);
   }
 
   private void writeCounters() {
@@ -166,9 +173,9 @@ final class TenthLevelState extends LevelState {
 
     Http.Answer first = leaseFirstWorkerId();
     JsonNode renewed = administrator.post("/v1/leases/" + first.text("lease") + ":renew", "");
-    assertTrue(
-        renewed.get("max_timestamp_ms").asLong() > first.number("max_timestamp_ms"),
-        renewed::toString);
+    long grantMillis = first.number("max_timestamp_ms") - Duration.ofDays(1).toMillis();
+    long renewalMillis = renewed.get("max_timestamp_ms").asLong() - reachOfLimit().toMillis();
+    assertTrue(renewalMillis > grantMillis, renewed::toString);
     JsonNode successor = leaseAndReturnWorkerId();
     assertTrue(
         successor.get("min_timestamp_ms").asLong() >= number("returned-limit"),
