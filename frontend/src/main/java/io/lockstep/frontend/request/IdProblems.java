@@ -34,13 +34,7 @@ final class IdProblems {
                       + ", or use another name")
               .with("given", given)
               .with("current", stored);
-      case Failure.LayoutDiffers(IdLayout stored) ->
-          Problem.of(
-              ProblemCode.LIMIT_DIFFERS,
-              ("the ids of this pool have the epoch %s and %s bits for the counter, and another"
-                      + " layout would repeat them: use that epoch and that layout. If they were a"
-                      + " mistake, and you keep none of these ids, delete the pool")
-                  .formatted(Instant.ofEpochMilli(stored.epochMillis()), stored.counterBits()));
+      case Failure.LayoutDiffers(IdLayout stored) -> layoutDiffers(stored);
       case Failure.PoolExhausted(long limit, long retryAfter) ->
           Problem.of(
                   ProblemCode.POOL_EXHAUSTED,
@@ -82,6 +76,15 @@ final class IdProblems {
           "greater ids are already reserved: give a maximum of at least %s. If no such id is in"
               + " use, you can force a smaller next id in the same call";
     };
+  }
+
+  private static Problem layoutDiffers(IdLayout stored) {
+    return Problem.of(
+        ProblemCode.LIMIT_DIFFERS,
+        ("the ids of this pool have the epoch %s and %s bits for the counter, and another"
+                + " layout would repeat them: use that epoch and that layout. If they were a"
+                + " mistake, and you keep none of these ids, delete the pool")
+            .formatted(Instant.ofEpochMilli(stored.epochMillis()), stored.counterBits()));
   }
 
   private static Problem inUse(long count, long retryAfterMillis) {
