@@ -185,8 +185,7 @@ final class AuthCalls {
 
   private static List<String> userNames(AccessTable table) {
     TreeSet<String> names = new TreeSet<>();
-    var users = table.users("");
-    for (User user = users.nextValue(); user != null; user = users.nextValue()) {
+    for (User user : table.users("").values()) {
       names.add(user.name());
     }
     return List.copyOf(names);

@@ -62,14 +62,15 @@ record ContenderKeys(Bytes prefix) {
    * @param later runs the further steps of a long search
    */
   void first(KeySpace keys, Executor later, Consumer<Optional<KeyRecord>> then) {
-    new Search(prefix, keys.cursor(prefix), _ -> true, BY_AGE, later, then).step(null);
+    new Search(prefix, keys.startingAt(prefix).cursor(), _ -> true, BY_AGE, later, then).step(null);
   }
 
   /** As {@link #first}, for the newest key that is older than {@code waiter}. */
   void predecessor(
       KeySpace keys, KeyRecord waiter, Executor later, Consumer<Optional<KeyRecord>> then) {
     Predicate<KeyRecord> older = record -> BY_AGE.compare(record, waiter) < 0;
-    new Search(prefix, keys.cursor(prefix), older, BY_AGE.reversed(), later, then).step(null);
+    new Search(prefix, keys.startingAt(prefix).cursor(), older, BY_AGE.reversed(), later, then)
+        .step(null);
   }
 
   /** A search for the least key by {@code order} that passes {@code filter}. */

@@ -96,7 +96,7 @@ final class RangeCall {
   }
 
   private Stream<KeyRecord> first(long length) {
-    MapCursor<Bytes, KeyRecord> cursor = keys.cursor(query.range().from());
+    MapCursor<Bytes, KeyRecord> cursor = keys.startingAt(query.range().from()).cursor();
     return LongStream.range(0, length).mapToObj(_ -> Objects.requireNonNull(cursor.nextValue()));
   }
 

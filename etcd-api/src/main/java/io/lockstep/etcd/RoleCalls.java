@@ -73,8 +73,7 @@ final class RoleCalls {
 
   private static List<String> names(EtcdCall call, KvView view) {
     TreeSet<String> names = new TreeSet<>();
-    var roles = view.access().roles();
-    for (Role role = roles.nextValue(); role != null; role = roles.nextValue()) {
+    for (Role role : view.access().roles().values()) {
       names.add(role.name());
     }
     if (showsRoot(call, view)) {

@@ -19,8 +19,7 @@ final class ForgetfulRules extends SafetyRules {
       return null;
     }
     int newer = 0;
-    var cursor = requests.cursor();
-    for (StoredAnswer other = cursor.nextValue(); other != null; other = cursor.nextValue()) {
+    for (StoredAnswer other : requests.values()) {
       newer += other.index() > answer.index() ? 1 : 0;
     }
     return newer < NEWER_RESULTS_MAX ? answer : null;

@@ -169,7 +169,7 @@ final class TurnWitness {
   }
 
   private static @Nullable Waiter firstConnected(Lock lock) {
-    return lock.queue().connected().nextValue();
+    return lock.queue().connected().firstValue();
   }
 
   private void checkEnded(LeaseId lease, Set<LockName> names) {
@@ -188,8 +188,7 @@ final class TurnWitness {
   private void checkOldestWaiter(LockTable locks, long stamp) {
     Waiter oldest = null;
     List<Lock> waitedFor = new ArrayList<>();
-    var cursor = locks.cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : locks) {
       Lock lock = entry.value();
       if (lock.name().kind() == LockKind.LOCK && !lock.queue().noneConnected()) {
         waitedFor.add(lock);

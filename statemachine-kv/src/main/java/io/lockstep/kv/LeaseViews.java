@@ -14,7 +14,6 @@ import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lease.LeaseListing;
 import io.lockstep.kv.lease.LeasePreview;
 import io.lockstep.kv.lease.LeaseView;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -95,10 +94,9 @@ record LeaseViews(State state, long latestMillis) {
       int scannedMax,
       @Nullable Authorization reader) {
     List<LeaseView> items = new ArrayList<>();
-    MapCursor<LeaseId, Lease> cursor = state.leases().live(after);
-    Lease lease = cursor.nextValue();
     LeaseId last = after;
-    for (int scanned = 0; lease != null; scanned++) {
+    int scanned = 0;
+    for (Lease lease : state.leases().live(after).values()) {
       if (items.size() == limit || scanned == scannedMax) {
         return new LeaseListing(items, last);
       }
@@ -106,7 +104,7 @@ record LeaseViews(State state, long latestMillis) {
         items.add(view(lease, reader, List.of(), List.of(), List.of()));
       }
       last = lease.id();
-      lease = cursor.nextValue();
+      scanned++;
     }
     return new LeaseListing(items, null);
   }
@@ -133,13 +131,13 @@ record LeaseViews(State state, long latestMillis) {
 
   private static <K> List<K> names(OrderedMap<K, ?> map, int max, Predicate<K> readable) {
     List<K> names = new ArrayList<>();
-    MapCursor<K, ?> cursor = map.cursor();
-    K name = cursor.nextKey();
-    while (name != null && names.size() < max) {
+    for (K name : map.keys()) {
+      if (names.size() >= max) {
+        break;
+      }
       if (readable.test(name)) {
         names.add(name);
       }
-      name = cursor.nextKey();
     }
     return names;
   }

@@ -16,7 +16,7 @@ import io.lockstep.kv.lease.LeaseView;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.Waiter;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.Latch;
 import io.lockstep.kv.primitive.OncePeriods;
@@ -43,8 +43,8 @@ public final class Listings {
   }
 
   /** The locks, then the elections, then the semaphores, including the idle ones. */
-  public MapCursor<LockName, Lock> locks(LockName from) {
-    return state.locks().cursor(from);
+  public MapEntries<LockName, Lock> locks(LockName from) {
+    return state.locks().startingAt(from);
   }
 
   /** The first {@code max} grants of a lock that exists, in the order of their tickets. */
@@ -63,24 +63,24 @@ public final class Listings {
     return state.tickets().locksOf(ticket);
   }
 
-  public MapCursor<Bytes, Latch> latches(Bytes from) {
+  public MapEntries<Bytes, Latch> latches(Bytes from) {
     return state.latchesAndPeriods().latches(from);
   }
 
-  public MapCursor<Bytes, OncePeriods> onces(Bytes from) {
+  public MapEntries<Bytes, OncePeriods> onces(Bytes from) {
     return state.latchesAndPeriods().onces(from);
   }
 
   /** The fences, each with the greatest token that it has accepted. */
-  public MapCursor<Bytes, Long> fences(Bytes from) {
+  public MapEntries<Bytes, Long> fences(Bytes from) {
     return state.sequencesAndFences().fences(from);
   }
 
-  public MapCursor<Bytes, Sequence> sequences(Bytes from) {
+  public MapEntries<Bytes, Sequence> sequences(Bytes from) {
     return state.sequencesAndFences().sequences(from);
   }
 
-  public MapCursor<Bytes, WorkerPool> pools(Bytes from) {
+  public MapEntries<Bytes, WorkerPool> pools(Bytes from) {
     return state.workers().pools(from);
   }
 
@@ -150,14 +150,11 @@ public final class Listings {
       int scannedMax,
       @Nullable Authorization reader) {
     OrderedMap<LeaseId, String> owners = state.access().leaseOwners();
-    MapCursor<LeaseId, String> cursor = after == null ? owners.cursor() : owners.cursor(after);
-    if (after != null && owners.contains(after)) {
-      cursor.next();
-    }
+
     List<LeaseView> items = new ArrayList<>();
     LeaseId last = null;
     int scanned = 0;
-    for (var owned = cursor.next(); owned != null; owned = cursor.next(), scanned++) {
+    for (var owned : owners.after(after)) {
       if (items.size() == limit) {
         return new LeaseListing(items, last);
       }
@@ -169,6 +166,7 @@ public final class Listings {
         }
       }
       last = owned.key();
+      scanned++;
       // The lease of a waiter has an owner before it exists.
       LeaseView lease = owned.value().equals(user) ? view.lease(last, 0, reader) : null;
       if (lease != null && labels.test(lease.labels())) {

@@ -81,7 +81,7 @@ public final class WaiterQueries {
     }
     TicketId reserved = lock.nextWaiter();
     Waiter next =
-        reserved == null ? lock.queue().connected().nextValue() : lock.queue().get(reserved);
+        reserved == null ? lock.queue().connected().firstValue() : lock.queue().get(reserved);
     if (next == null || !next.mustConfirm(latestMillis)) {
       return null;
     }

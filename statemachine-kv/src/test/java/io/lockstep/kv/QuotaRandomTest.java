@@ -20,7 +20,7 @@ import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.TicketId;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.model.ModelQuotas;
 import io.lockstep.kv.quota.QuotaTable;
 import io.lockstep.kv.random.CommandGenerator;
@@ -45,6 +45,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -193,13 +194,10 @@ class QuotaRandomTest {
       return (subject, limit) -> {
         String user = subject.name().utf8();
         return switch (limit) {
-          case KEYS -> sum(of.keys().cursor(), key -> key.key().startsWith(subject.name()) ? 1 : 0);
+          case KEYS -> sum(of.keys(), key -> key.key().startsWith(subject.name()) ? 1 : 0);
           case BYTES ->
-              sum(
-                  of.keys().cursor(),
-                  key -> key.key().startsWith(subject.name()) ? key.weightBytes() : 0);
-          case LEASES ->
-              sum(of.access().leaseOwners().cursor(), owner -> owner.equals(user) ? 1 : 0);
+              sum(of.keys(), key -> key.key().startsWith(subject.name()) ? key.weightBytes() : 0);
+          case LEASES -> sum(of.access().leaseOwners(), owner -> owner.equals(user) ? 1 : 0);
           case LOCKS ->
               ticketUsers.entrySet().stream()
                   .filter(ticket -> ticket.getValue().equals(user))
@@ -216,8 +214,8 @@ class QuotaRandomTest {
     }
   }
 
-  private static <V> long sum(MapCursor<?, V> cursor, ToLongFunction<V> size) {
-    return Stream.generate(cursor::nextValue).takeWhile(Objects::nonNull).mapToLong(size).sum();
+  private static <V> long sum(MapEntries<?, V> map, ToLongFunction<V> size) {
+    return StreamSupport.stream(map.values().spliterator(), false).mapToLong(size).sum();
   }
 
   private static State withoutQuotas(State state) {

@@ -56,16 +56,14 @@ final class RandomRestore {
     assertEquals(
         before.sequencesAndFences().sequenceCount(), after.sequencesAndFences().sequenceCount());
     assertEquals(before.sequencesAndFences().fenceCount(), after.sequencesAndFences().fenceCount());
-    var sequences = before.sequencesAndFences().sequences();
-    for (var next = sequences.next(); next != null; next = sequences.next()) {
+    for (var next : before.sequencesAndFences().sequences()) {
       Sequence restored = after.sequencesAndFences().sequence(next.key());
       assertTrue(isFarAbove(next.value().next(), restored.next()), "ids");
       assertTrue(isFarAbove(next.value().stampEnd(), restored.stampEnd()), "stamps");
       assertEquals(next.value().max(), restored.max());
       assertEquals(next.value().next(), restored.backupNext());
     }
-    var fences = after.sequencesAndFences().fences();
-    for (var next = fences.next(); next != null; next = fences.next()) {
+    for (var next : after.sequencesAndFences().fences()) {
       assertEquals(first, next.value());
     }
     assertEquals(first, after.sequencesAndFences().fence(Bytes.utf8("unused")));
@@ -86,13 +84,11 @@ final class RandomRestore {
     assertEquals(0, after.tree().totals().sessions());
     assertEquals(0, after.locks().waiters());
     assertEquals(before.locks().size(), after.locks().size());
-    var locks = before.locks().cursor();
-    for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+    for (Lock lock : before.locks().values()) {
       long delayEnd = after.locks().require(lock.name()).delayEndMillis();
       assertTrue(delayEnd >= lock.delayEndMillis(), "no delay is shortened");
     }
-    var leases = before.leases().live();
-    for (Lease lease = leases.nextValue(); lease != null; lease = leases.nextValue()) {
+    for (Lease lease : before.leases().live().values()) {
       Lease restored = after.leases().get(lease.id());
       if (restored == null) {
         assertTrue(
@@ -110,8 +106,7 @@ final class RandomRestore {
   private void checkGroups() {
     assertEquals(before.shards().groups().size(), after.shards().groups().size());
     assertTrue(after.shards().leases().isEmpty());
-    var groups = before.shards().groups().cursor();
-    for (ShardGroup group = groups.nextValue(); group != null; group = groups.nextValue()) {
+    for (ShardGroup group : before.shards().groups().values()) {
       ShardGroup restored = after.shards().groups().require(group.name());
       assertEquals(List.of(), restored.workerList());
       assertEquals(group.count(), restored.unowned().size());

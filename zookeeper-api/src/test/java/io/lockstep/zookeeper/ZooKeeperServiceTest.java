@@ -233,8 +233,7 @@ class ZooKeeperServiceTest {
         assertTrue(opensSession(alice));
         assertEquals(renewed.certificate(), alice.getSession().getPeerCertificates()[0]);
         assertEquals(
-            "alice",
-            node.coordinator.view().tree().sessions().cursor().nextValue().connection().user());
+            "alice", node.coordinator.view().tree().sessions().firstValue().connection().user());
         alice
             .getOutputStream()
             .write(

@@ -4,7 +4,6 @@ import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Times;
 import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.BackupSchedule.Backup;
 import io.lockstep.kv.primitive.BackupSchedule.FailedAttempt;
@@ -20,8 +19,7 @@ final class BackupFields {
   static void write(JsonWriter json, KvView view, long wallMillis) {
     Moment now = new Moment(wallMillis, view.clusterTimeMillis());
     json.name("backups").beginArray();
-    MapCursor<String, BackupSchedule> cursor = view.backups().cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : view.backups()) {
       BackupSchedule schedule = entry.value();
       json.begin()
           .field("name", entry.key())
@@ -48,8 +46,7 @@ final class BackupFields {
   static List<String> warnings(KvView view, long wallMillis) {
     Moment now = new Moment(wallMillis, view.clusterTimeMillis());
     List<String> warnings = new ArrayList<>();
-    MapCursor<String, BackupSchedule> cursor = view.backups().cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : view.backups()) {
       String name = entry.key();
       FailedAttempt failure = entry.value().failure();
       if (entry.value().isOverdue(now)) {

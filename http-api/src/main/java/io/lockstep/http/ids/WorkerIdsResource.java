@@ -19,7 +19,6 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
@@ -54,18 +53,20 @@ public final class WorkerIdsResource {
       json.field("epoch_ms", layout.epochMillis()).field("counter_bits", layout.counterBits());
     }
     json.name("holders").beginArray();
-    MapCursor<Integer, WorkerPool.Slot> slots = pool.slots().cursor();
+
     int missing = Math.min(leased, ListPage.HOLDERS_MAX);
     int scanned = 0;
-    var slot = slots.next();
-    for (; slot != null && missing > 0 && scanned < WORKER_IDS_SCANNED_MAX; scanned++) {
+    for (var slot : pool.slots()) {
+      if (missing <= 0 || scanned == WORKER_IDS_SCANNED_MAX) {
+        break;
+      }
       LeaseId lease = slot.value().lease();
       if (lease != null) {
         json.begin().field("id", slot.key());
         page.endHolder(lease);
         missing--;
       }
-      slot = slots.next();
+      scanned++;
     }
     page.countScanned(scanned);
     json.endArray().field("holder_count", leased).field("quarantined", pool.reserved().size());

@@ -23,7 +23,6 @@ import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.job.Job;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 import java.util.List;
@@ -68,15 +67,16 @@ public final class JobsResource {
   private void answerPage(Exchange exchange, KvView view, ListPage.Range range, int runs) {
     VisibleNames names = VisibleNames.of(exchange, view);
     JsonWriter json = exchange.json().begin().name("items").beginArray();
-    MapCursor<JobName, Job> cursor = view.jobs().jobs().cursor(new JobName(range.from(), false));
+
     Bytes last = Bytes.EMPTY;
     int count = 0;
     long now = coordinator.wallMillis();
     int dueTimes = 0;
     boolean more = false;
-    for (Job job = cursor.nextValue();
-        job != null && job.name().text().startsWith(range.prefix()) && !more;
-        job = cursor.nextValue()) {
+    for (Job job : view.jobs().jobs().startingAt(new JobName(range.from(), false)).values()) {
+      if (more || !job.name().text().startsWith(range.prefix())) {
+        break;
+      }
       if (names.mayRead(job.name().kind(), job.name().text())) {
         more =
             (count >= range.limit()

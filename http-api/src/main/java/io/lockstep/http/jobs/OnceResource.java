@@ -28,7 +28,6 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.job.Run;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
@@ -57,13 +56,14 @@ public final class OnceResource {
 
   private static void writeItem(ListPage page, OncePeriods once) {
     JsonWriter json = page.json.name("holders").beginArray();
-    MapCursor<Long, Bytes> periods = once.runningTokens().cursor();
-    Bytes period = periods.nextValue();
-    for (int shown = 0; period != null && shown < ListPage.HOLDERS_MAX; shown++) {
+    int shown = 0;
+    for (Bytes period : once.runningTokens().values()) {
+      if (shown++ == ListPage.HOLDERS_MAX) {
+        break;
+      }
       OncePeriods.Claimed claim = once.running().require(period);
       json.begin().key("period", period).field("token", claim.token());
       page.endHolder(claim.lease());
-      period = periods.nextValue();
     }
     json.endArray()
         .field("holder_count", once.running().size())

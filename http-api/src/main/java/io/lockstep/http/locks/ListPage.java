@@ -6,6 +6,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -70,26 +71,26 @@ public final class ListPage {
   }
 
   /** Writes a page of a table whose keys are the names, without a filter. */
-  public <V> void write(Function<Bytes, MapCursor<Bytes, V>> cursorAt, Consumer<V> fields) {
-    write(cursorAt, name -> name, value -> true, fields);
+  public <V> void write(Function<Bytes, MapEntries<Bytes, V>> startingAt, Consumer<V> fields) {
+    write(startingAt, name -> name, value -> true, fields);
   }
 
   /**
    * Writes {@code items}, {@code next} and {@code more} into the open object.
    *
-   * @param cursorAt returns a cursor that starts at the given name
+   * @param startingAt returns the entries from the given name on
    * @param nameOf returns null for a key that comes after all keys of the list
    * @param fields writes all fields of an item except its name
    */
   public <K, V> void write(
-      Function<Bytes, MapCursor<K, V>> cursorAt,
+      Function<Bytes, MapEntries<K, V>> startingAt,
       Function<K, @Nullable Bytes> nameOf,
       Predicate<V> filter,
       Consumer<V> fields) {
     json.name("items").beginArray();
     Bytes last = null;
     int items = 0;
-    MapCursor<K, V> cursor = cursorAt.apply(range.from());
+    MapCursor<K, V> cursor = startingAt.apply(range.from()).cursor();
     for (MapCursor.Entry<K, V> entry = cursor.next(); entry != null; entry = cursor.next()) {
       Bytes name = nameOf.apply(entry.key());
       Bytes readable = name == null ? null : firstReadable.apply(name);
@@ -98,7 +99,7 @@ public final class ListPage {
       }
       if (!readable.equals(name)) {
         // The field next must not reveal a hidden name, so the page cannot end here.
-        cursor = cursorAt.apply(readable);
+        cursor = startingAt.apply(readable).cursor();
         scanned++;
         continue;
       }

@@ -62,7 +62,7 @@ final class LockRanking {
     this.list = list;
     this.listings = listings;
     this.range = range;
-    this.cursor = listings.locks(new LockName(list.kind(), range.prefix()));
+    this.cursor = listings.locks(new LockName(list.kind(), range.prefix())).cursor();
   }
 
   /** Scans the list, and then passes the first locks and the number of all to {@code then}. */

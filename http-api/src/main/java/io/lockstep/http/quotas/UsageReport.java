@@ -13,7 +13,6 @@ import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.QuotaSubject.Kind;
 import io.lockstep.kv.command.Verb;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -104,8 +103,7 @@ final class UsageReport {
       return List.of(self);
     }
     List<QuotaSubject> all = new ArrayList<>();
-    MapCursor<String, ?> users = view.access().users("");
-    for (String user = users.nextKey(); user != null; user = users.nextKey()) {
+    for (String user : view.access().users("").keys()) {
       all.add(QuotaSubject.user(user));
     }
     return List.copyOf(all);

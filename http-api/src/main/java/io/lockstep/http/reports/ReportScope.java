@@ -51,7 +51,9 @@ record ReportScope(@Nullable LockKind kind, Bytes prefix, boolean isExact) {
   /** Returns the locks that may be in the scope, and then null. */
   Supplier<@Nullable Lock> candidates(KvView view) {
     MapCursor<LockName, Lock> cursor =
-        view.listings().locks(kind == null ? LockName.lock(prefix) : new LockName(kind, prefix));
+        view.listings()
+            .locks(kind == null ? LockName.lock(prefix) : new LockName(kind, prefix))
+            .cursor();
     return () -> {
       Lock lock = cursor.nextValue();
       return lock != null && (kind == null || covers(lock.name())) ? lock : null;

@@ -75,7 +75,7 @@ final class SpanScan {
   private boolean hasLocks = true;
   private Bytes name = Bytes.EMPTY;
   private MapCursor<?, Grant> grants = Grants.NONE.cursor();
-  private MapCursor<?, Waiter> waiters = WaitQueue.EMPTY.connected();
+  private MapCursor<?, Waiter> waiters = WaitQueue.EMPTY.connected().cursor();
   private long revision;
   private long revisionMillis;
   private Iterator<Event> events = Collections.emptyIterator();
@@ -146,7 +146,7 @@ final class SpanScan {
       if (lock != null && names.mayRead(lock.name())) {
         name = lock.name().text();
         grants = lock.grants().cursor();
-        waiters = lock.queue().connected();
+        waiters = lock.queue().connected().cursor();
       }
     }
   }

@@ -36,7 +36,7 @@ record GroupStatus(KvView view, ShardGroup group) {
 
   static void writePage(ListPage page, boolean onlyProblems) {
     page.write(
-        page.view.shards().groups()::cursor,
+        page.view.shards().groups()::startingAt,
         name -> name,
         group -> {
           // Some of the totals read all workers.

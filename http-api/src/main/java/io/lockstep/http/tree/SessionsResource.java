@@ -47,15 +47,16 @@ public final class SessionsResource {
 
   private static void sendPage(TreeReader reader, long after, int limit) {
     OrderedMap<Long, Session> all = reader.view.tree().sessions();
-    MapCursor<Long, Session> cursor = all.cursor(after);
     List<Session> page = new ArrayList<>();
-    Session next = cursor.nextValue();
-    for (; next != null && page.size() < limit; next = cursor.nextValue()) {
-      if (next.id() != after) {
-        page.add(next);
+    boolean more = false;
+    for (Session session : all.after(after).values()) {
+      more = page.size() == limit;
+      if (more) {
+        break;
       }
+      page.add(session);
     }
-    String last = next == null ? null : TreeTargets.sessionText(page.getLast().id());
+    String last = more ? TreeTargets.sessionText(page.getLast().id()) : null;
     reader.send(
         reader
             .response()
@@ -119,7 +120,7 @@ public final class SessionsResource {
     Ephemerals(TreeReader reader, Session session, @Nullable String after, int limit) {
       this.reader = reader;
       this.session = session;
-      this.paths = session.ephemerals().cursor(after == null ? "" : after + '\0');
+      this.paths = session.ephemerals().after(after).cursor();
       this.limit = limit;
     }
 

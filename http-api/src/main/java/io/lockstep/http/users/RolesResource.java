@@ -19,7 +19,6 @@ import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.Verb;
-import io.lockstep.kv.map.MapCursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,8 +46,7 @@ public final class RolesResource {
         TO_READ,
         (x, view) -> {
           List<Role> all = new ArrayList<>();
-          MapCursor<String, Role> roles = view.access().roles();
-          for (Role role = roles.nextValue(); role != null; role = roles.nextValue()) {
+          for (Role role : view.access().roles().values()) {
             all.add(role);
           }
           new ListResponse(x, view.revision())

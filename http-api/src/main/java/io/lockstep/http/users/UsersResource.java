@@ -22,7 +22,6 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
 import io.lockstep.kv.command.Verb;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,21 +55,25 @@ public final class UsersResource {
         TO_READ,
         (x, view) -> {
           JsonWriter json = x.json().begin().name("users").beginArray();
-          MapCursor<String, User> users = view.access().users(first);
-          User user = users.nextValue();
+
           @Nullable String last = null;
           int bytesMax = x.loop().options().sizes().pageBytesMax();
-          for (int i = 0; i < limit && user != null && json.size() < bytesMax; i++) {
+          int count = 0;
+          boolean more = false;
+          for (User user : view.access().users(first).values()) {
+            more = count++ >= limit || json.size() >= bytesMax;
+            if (more) {
+              break;
+            }
             write(json, view, user);
             json.end();
             last = user.name();
-            user = users.nextValue();
           }
           json.endArray();
-          if (user != null && last != null) {
+          if (more && last != null) {
             json.field("next", last);
           }
-          x.answer(200, json.field("more", user != null).end());
+          x.answer(200, json.field("more", more).end());
         });
   }
 

@@ -5,7 +5,6 @@ import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.key.KeySpace;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.BackupCandidate;
@@ -125,14 +124,13 @@ public final class BackupSummaryCommand implements Callable<Integer> {
 
   /** A prefix ends at the first slash after the part that all keys have in common. */
   private static List<Share> largestPrefixes(KeySpace keys) {
-    Bytes first = Objects.requireNonNull(keys.cursor().nextKey());
+    Bytes first = Objects.requireNonNull(keys.firstKey());
     int common = 0;
     while (common < first.length() && keys.count(first.slice(0, common + 1)) == keys.size()) {
       common++;
     }
     Map<Bytes, Share> shares = new HashMap<>();
-    MapCursor<Bytes, KeyRecord> cursor = keys.cursor();
-    for (KeyRecord record = cursor.nextValue(); record != null; record = cursor.nextValue()) {
+    for (KeyRecord record : keys.values()) {
       Bytes prefix = prefixOf(record.key(), common);
       shares.merge(prefix, new Share(prefix, 1, record.weightBytes()), Share::plus);
     }

@@ -7,7 +7,6 @@ import io.lockstep.http.tree.ZnodeRestoreResource;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Stamp;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.tree.ZnodeKind;
@@ -82,11 +81,12 @@ public final class ExtractCommand implements Callable<Integer> {
   private void printKeys(PrintStream out, State state) {
     out.print(",\"items\":[");
     Bytes start = Bytes.utf8(prefix);
-    MapCursor<Bytes, KeyRecord> cursor = state.keys().cursor(start);
+
     String separator = "\n";
-    for (KeyRecord record = cursor.nextValue();
-        record != null && record.key().startsWith(start);
-        record = cursor.nextValue()) {
+    for (KeyRecord record : state.keys().startingAt(start).values()) {
+      if (!record.key().startsWith(start)) {
+        break;
+      }
       JsonWriter json = new JsonWriter(256);
       Keys.write(json, record);
       out.print(separator + ascii(json));
@@ -103,9 +103,8 @@ public final class ExtractCommand implements Callable<Integer> {
   /** Prints parents first. Ephemeral nodes cannot outlive their sessions, so they are left out. */
   private static void printNodes(PrintStream out, Tree tree, String top) {
     out.print(",\"nodes\":[");
-    MapCursor<Bytes, Znode> cursor = tree.nodes().cursor();
     String separator = "\n";
-    for (Znode node = cursor.nextValue(); node != null; node = cursor.nextValue()) {
+    for (Znode node : tree.nodes().values()) {
       if (node.kind() != ZnodeKind.EPHEMERAL && ZnodePaths.isWithin(node.path(), top)) {
         out.print(separator + ascii(ZnodeRestoreResource.toJson(node)));
         separator = ",\n";

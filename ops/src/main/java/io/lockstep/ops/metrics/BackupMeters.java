@@ -1,7 +1,6 @@
 package io.lockstep.ops.metrics;
 
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.BackupSchedule.Moment;
 import io.micrometer.core.instrument.MultiGauge;
@@ -52,8 +51,7 @@ public final class BackupMeters {
     KvView view = views.get();
     Moment now = new Moment(wallMillis.getAsLong(), view.clusterTimeMillis());
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
-    MapCursor<String, BackupSchedule> cursor = view.backups().cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : view.backups()) {
       Tags tags = Tags.of("schedule", entry.key());
       rows.add(MultiGauge.Row.of(tags, value.applyAsDouble(entry.value(), now)));
     }

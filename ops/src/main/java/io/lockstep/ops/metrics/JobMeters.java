@@ -4,7 +4,6 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.lock.LockProblem;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.job.JobHealth;
 import io.micrometer.core.instrument.Gauge;
@@ -45,8 +44,7 @@ final class JobMeters {
   /** Updates the gauges, and passes each problem to {@code found} with its kind and prefix. */
   void update(KvView view, long now, BiConsumer<Tags, LockProblem> found) {
     List<Tags> all = new ArrayList<>();
-    MapCursor<?, Job> jobs = view.jobs().jobs().cursor();
-    for (Job job = jobs.nextValue(); job != null; job = jobs.nextValue()) {
+    for (Job job : view.jobs().jobs().values()) {
       Tags tags = series.of(job.name().kind(), job.name().text());
       for (LockProblem problem : new JobHealth(job, view, now).problems()) {
         found.accept(tags, problem);

@@ -9,7 +9,6 @@ import io.lockstep.kv.lock.HoldLimit;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockProblem;
 import io.lockstep.kv.lock.Turnover;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.Bytes;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -74,14 +73,12 @@ public final class LockProblemMeters {
     long now = view.knownMillis();
     deadlocks.forEach(
         cycle -> count(found, tagsOf(cycle.first().waitsFor()), LockProblem.DEADLOCK));
-    MapCursor<?, HoldLimit> holds = view.waiters().intents().limits().cursor();
-    for (HoldLimit hold = holds.nextValue(); hold != null; hold = holds.nextValue()) {
+    for (HoldLimit hold : view.waiters().intents().limits().values()) {
       if (hold.isOverdue(now)) {
         count(found, series.of(hold.kind().object(), hold.name()), LockProblem.OVERDUE);
       }
     }
-    MapCursor<?, Lock> locks = view.listings().locks(LockName.lock(Bytes.EMPTY));
-    for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+    for (Lock lock : view.listings().locks(LockName.lock(Bytes.EMPTY)).values()) {
       LockProblem problem = Turnover.of(lock, now).problem();
       if (problem != null) {
         count(found, tagsOf(lock.name()), problem);

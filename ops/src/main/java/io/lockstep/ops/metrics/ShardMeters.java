@@ -1,9 +1,7 @@
 package io.lockstep.ops.metrics;
 
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.shard.ShardGroup;
-import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -47,8 +45,7 @@ final class ShardMeters {
 
   private static double sum(KvView view, ToIntFunction<ShardGroup> count) {
     double sum = 0;
-    MapCursor<Bytes, ShardGroup> groups = view.shards().groups().cursor();
-    for (ShardGroup group = groups.nextValue(); group != null; group = groups.nextValue()) {
+    for (ShardGroup group : view.shards().groups().values()) {
       sum += count.applyAsInt(group);
     }
     return sum;

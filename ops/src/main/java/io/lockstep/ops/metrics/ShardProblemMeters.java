@@ -1,9 +1,7 @@
 package io.lockstep.ops.metrics;
 
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.shard.ShardGroup;
-import io.lockstep.raft.bytes.Bytes;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
@@ -78,8 +76,7 @@ final class ShardProblemMeters {
   private static void count(KvView view, Problem problem, Map<Tags, Long> found) {
     found.put(problem.tags(""), 0L);
     int named = 0;
-    MapCursor<Bytes, ShardGroup> groups = view.shards().groups().cursor();
-    for (ShardGroup group = groups.nextValue(); group != null; group = groups.nextValue()) {
+    for (ShardGroup group : view.shards().groups().values()) {
       long shards = problem.shards(group, view.knownMillis());
       if (shards > 0) {
         String name = named++ < GROUPS_MAX ? group.name().utf8() : "";

@@ -59,12 +59,10 @@ public record BackupAccess(
         AccessTable.EMPTY
             .afterStop(older.access().table().stoppedMillis())
             .with(table.mode(), index);
-    var roles = table.roles();
-    for (Role role = roles.nextValue(); role != null; role = roles.nextValue()) {
+    for (Role role : table.roles().values()) {
       merged = merged.with(role, index);
     }
-    var users = table.users("");
-    for (User user = users.nextValue(); user != null; user = users.nextValue()) {
+    for (User user : table.users("").values()) {
       List<AccessToken> tokens =
           user.tokens().stream().map(token -> shifted(token, shiftMillis)).toList();
       merged = merged.with(new User(user.name(), user.roles(), user.password(), tokens), index);

@@ -104,8 +104,10 @@ public record NewCluster(
                 + " next unused id of your database")
             .formatted(counts.leaped(), counts.waiting(), sequences.firstValues().id()));
     int named = 0;
-    var cursor = sequences.sequences();
-    for (var one = cursor.next(); one != null && named < NAMED_SEQUENCES_MAX; one = cursor.next()) {
+    for (var one : sequences.sequences()) {
+      if (named == NAMED_SEQUENCES_MAX) {
+        break;
+      }
       if (one.value().isWaiting()) {
         named++;
         out.println(

@@ -13,7 +13,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.command.TreeWrite;
 import io.lockstep.kv.lock.Lock;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.kv.shard.ShardGroup;
@@ -60,13 +60,13 @@ final class TestState {
     addForEachKey(commands, view().listings().onces(Bytes.EMPTY), Command.RemoveOnce::new);
     addForEachKey(commands, view().listings().latches(Bytes.EMPTY), Command.RemoveLatch::new);
     addForEachKey(commands, view().listings().pools(Bytes.EMPTY), Command.RemovePool::new);
-    addForEachKey(commands, view().shards().groups().cursor(), Command.DeleteGroup::new);
-    addForEachKey(commands, view().jobs().jobs().cursor(), Command.ForgetJob::new);
+    addForEachKey(commands, view().shards().groups(), Command.DeleteGroup::new);
+    addForEachKey(commands, view().jobs().jobs(), Command.ForgetJob::new);
     long step = view().limits().keysOfRangeDeleteMax();
     for (long left = view().metrics().keys(); left > 0; left -= step) {
       commands.add(new Command.DeletePrefix(Bytes.EMPTY, step, List.of()));
     }
-    values(view().tree().nodes().cursor()).stream()
+    values(view().tree().nodes()).stream()
         .map(Znode::path)
         .filter(path -> !ZnodePaths.isBuiltIn(path))
         .sorted(Comparator.reverseOrder())
@@ -94,7 +94,7 @@ final class TestState {
   }
 
   void revokeClaims(Bytes name) {
-    List<OncePeriods.Claimed> claims = values(view().once(name).running().cursor());
+    List<OncePeriods.Claimed> claims = values(view().once(name).running());
     requireHolder(!claims.isEmpty(), "claim of", name);
     claims.forEach(claim -> await(submit(new Command.LeaseRevoke(claim.lease()))));
   }
@@ -113,7 +113,7 @@ final class TestState {
   void giveToRival(Bytes text) {
     LockName name = LockName.lock(text);
     for (int i = 0; i < RIVAL_ATTEMPTS_MAX; i++) {
-      Lock lock = view().listings().locks(name).nextValue();
+      Lock lock = view().listings().locks(name).firstValue();
       if (lock != null && lock.name().equals(name)) {
         cancellations(lock).forEach(cancel -> await(submit(cancel)));
       }
@@ -181,17 +181,15 @@ final class TestState {
   }
 
   private static <K> void addForEachKey(
-      List<Command> commands, MapCursor<K, ?> cursor, Function<K, Command> command) {
-    for (K key = cursor.nextKey(); key != null; key = cursor.nextKey()) {
+      List<Command> commands, MapEntries<K, ?> map, Function<K, Command> command) {
+    for (K key : map.keys()) {
       commands.add(command.apply(key));
     }
   }
 
-  private static <V> List<V> values(MapCursor<?, V> cursor) {
+  private static <V> List<V> values(MapEntries<?, V> map) {
     List<V> values = new ArrayList<>();
-    for (V value = cursor.nextValue(); value != null; value = cursor.nextValue()) {
-      values.add(value);
-    }
+    map.values().forEach(values::add);
     return values;
   }
 }

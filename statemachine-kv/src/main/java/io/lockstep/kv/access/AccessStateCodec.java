@@ -7,7 +7,6 @@ import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -33,20 +32,17 @@ public final class AccessStateCodec {
     }
     out.end();
     Fields.writeCount(out, table.roleCount());
-    MapCursor<String, Role> roles = table.roles();
-    for (Role role = roles.nextValue(); role != null; role = roles.nextValue()) {
+    for (Role role : table.roles().values()) {
       AccessCodec.write(out.begin(), role);
       out.end();
     }
     Fields.writeCount(out, table.userCount());
-    MapCursor<String, User> users = table.users("");
-    for (User user = users.nextValue(); user != null; user = users.nextValue()) {
+    for (User user : table.users("").values()) {
       AccessCodec.write(out.begin(), user);
       out.end();
     }
     Fields.writeCount(out, state.leaseOwners().size());
-    MapCursor<LeaseId, String> owners = state.leaseOwners().cursor();
-    for (var owner = owners.next(); owner != null; owner = owners.next()) {
+    for (var owner : state.leaseOwners()) {
       ByteWriter item = out.begin();
       FieldCodec.write(item, owner.key());
       item.text(owner.value());

@@ -8,7 +8,7 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.map.Surcharge;
 import io.lockstep.kv.work.WorkMeter;
@@ -160,14 +160,14 @@ public final class AccessTable {
     return roles.size();
   }
 
-  /** A cursor over the users whose names are not less than {@code from}. */
-  public MapCursor<String, User> users(String from) {
-    return users.cursor(from);
+  /** The users whose names are not less than {@code from}. */
+  public MapEntries<String, User> users(String from) {
+    return users.startingAt(from);
   }
 
-  /** A cursor over all roles, by name. */
-  public MapCursor<String, Role> roles() {
-    return roles.cursor();
+  /** All roles, by name. */
+  public MapEntries<String, Role> roles() {
+    return roles;
   }
 
   /**
@@ -344,8 +344,7 @@ public final class AccessTable {
   /** Removes the matching tokens of all users. */
   public AccessTable withoutTokens(Predicate<AccessToken> removed) {
     AccessTable table = this;
-    MapCursor<String, User> all = users.cursor();
-    for (User user = all.nextValue(); user != null; user = all.nextValue()) {
+    for (User user : users.values()) {
       List<AccessToken> kept = user.tokens().stream().filter(removed.negate()).toList();
       if (kept.size() < user.tokens().size()) {
         User without = new User(user.name(), user.roles(), user.password(), kept);
@@ -375,8 +374,7 @@ public final class AccessTable {
     OrderedMap<String, User> changed = users;
     long weight = weightBytes - weight(role);
     long surcharge = surchargeBytes - Surcharge.of(role.name());
-    MapCursor<String, User> all = users.cursor();
-    for (User user = all.nextValue(); user != null; user = all.nextValue()) {
+    for (User user : users.values()) {
       meter.visit(1L + user.roles().size());
       if (user.roles().contains(role.name())) {
         meter.change(1);

@@ -96,7 +96,7 @@ final class NameRanges {
     while (range != null) {
       Bytes end = range.end();
       count += (end == null ? map.size() : map.rank(end)) - map.rank(range.from());
-      key = end == null ? null : map.cursor(end).nextKey();
+      key = end == null ? null : map.startingAt(end).firstKey();
       range = key == null ? null : firstEndingAfter(key);
     }
     return count;

@@ -161,7 +161,7 @@ public final class TreeAccess {
         }
         next = Collections.max(List.of(next, end.utf8()));
       }
-      path = paths.cursor(next).nextKey();
+      path = paths.startingAt(next).firstKey();
     }
     return path == null;
   }

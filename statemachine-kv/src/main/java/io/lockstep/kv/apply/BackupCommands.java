@@ -111,8 +111,7 @@ final class BackupCommands {
   /** Makes a backup due in each schedule, so that a restore does not give the rights back. */
   static void rightsTakenAway(Draft draft) {
     if (draft.level >= Level.ELEVENTH) {
-      var schedules = draft.backups.cursor();
-      for (var one = schedules.next(); one != null; one = schedules.next()) {
+      for (var one : draft.backups) {
         draft.meter.change(1);
         draft.backups =
             draft.backups.put(one.key(), one.value().withRevocation(draft.now, draft.index));

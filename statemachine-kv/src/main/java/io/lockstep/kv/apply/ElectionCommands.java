@@ -10,9 +10,7 @@ import io.lockstep.kv.command.Result.Proclaimed;
 import io.lockstep.kv.command.Result.Transferred;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
-import io.lockstep.kv.lock.WaitQueue;
 import io.lockstep.kv.lock.Waiter;
-import io.lockstep.kv.map.MapCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +59,7 @@ final class ElectionCommands {
 
   /** The first eligible candidate with this owner; null if there is none. */
   private static @Nullable Waiter findCandidate(Draft draft, Lock lock, String owner) {
-    MapCursor<WaitQueue.Position, Waiter> queue = lock.queue().connected();
-    for (Waiter waiter = queue.nextValue(); waiter != null; waiter = queue.nextValue()) {
+    for (Waiter waiter : lock.queue().connected().values()) {
       draft.meter.visit(1);
       if (waiter.request().owner().equals(owner) && LockGrants.isEligible(draft, waiter)) {
         return waiter;

@@ -47,7 +47,7 @@ final class EligibleWaiters {
     this.draft = draft;
     this.lock = lock;
     SkippedWaiters skipped = draft.skipped;
-    unsearched = skipped == null ? lock.queue().connected() : skipped.unsearched(lock);
+    unsearched = (skipped == null ? lock.queue().connected() : skipped.unsearched(lock)).cursor();
     alreadyConfirming =
         skipped == null ? Collections.emptyIterator() : skipped.confirming(lock.name()).iterator();
   }

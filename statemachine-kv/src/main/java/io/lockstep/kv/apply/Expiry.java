@@ -11,7 +11,7 @@ import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaiterStatus;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.raft.EntryKind;
@@ -267,9 +267,9 @@ final class Expiry {
     }
   }
 
-  /** Ending a lease never ends another one or makes it due, so the cursor stays valid. */
-  private static void endInOrder(Draft draft, MapCursor<?, LeaseId> byDeadline, ExpiryStep step) {
-    for (LeaseId id = byDeadline.nextValue(); id != null; id = byDeadline.nextValue()) {
+  /** Ending a lease never ends another one or makes it due, so {@code byDeadline} stays valid. */
+  private static void endInOrder(Draft draft, MapEntries<?, LeaseId> byDeadline, ExpiryStep step) {
+    for (LeaseId id : byDeadline.values()) {
       Lease lease = draft.leases.require(id);
       long items = 1L + lease.keys().size() + lease.locks().size() + lease.waitingFor().size();
       items += SessionCommands.nodesOf(draft, lease);

@@ -8,6 +8,7 @@ import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.member.MemberEntry;
 import io.lockstep.kv.member.MemberRole;
 import io.lockstep.kv.primitive.OncePeriods;
@@ -90,7 +91,7 @@ public final class InitialStateReader {
       case ELECTION -> locks(LockKind.ELECTION, prefix);
       case SEMAPHORE -> locks(LockKind.SEMAPHORE, prefix);
       case LEASE -> {
-        MapCursor<LeaseId, Lease> leases = state.leases().live();
+        MapCursor<LeaseId, Lease> leases = state.leases().live().cursor();
         yield concat(
             leases::nextValue,
             lease -> isNamed(lease.id(), prefix) ? liveLease(lease) : InitialStateCursor.NONE);
@@ -113,7 +114,7 @@ public final class InitialStateReader {
       case MEMBER -> members(id -> id.startsWith(prefix));
       case SHARD ->
           withPrefix(
-              state.shards().groups().cursor(prefix),
+              state.shards().groups().startingAt(prefix),
               prefix,
               entry -> group(entry.value(), entry.value().workerList()));
     };
@@ -144,7 +145,8 @@ public final class InitialStateReader {
   }
 
   private InitialStateCursor locks(LockKind kind, Bytes prefix) {
-    MapCursor<LockName, Lock> cursor = state.locks().cursor(new LockName(kind, prefix));
+    MapCursor<LockName, Lock> cursor =
+        state.locks().startingAt(new LockName(kind, prefix)).cursor();
     return concat(
         () -> {
           Lock next = cursor.nextValue();
@@ -248,9 +250,10 @@ public final class InitialStateReader {
   }
 
   private static <V> InitialStateCursor withPrefix(
-      MapCursor<Bytes, V> cursor,
+      MapEntries<Bytes, V> entries,
       Bytes prefix,
       Function<MapCursor.Entry<Bytes, V>, InitialStateCursor> items) {
+    MapCursor<Bytes, V> cursor = entries.cursor();
     return concat(
         () -> {
           MapCursor.Entry<Bytes, V> next = cursor.next();

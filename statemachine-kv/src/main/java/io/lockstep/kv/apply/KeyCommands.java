@@ -42,10 +42,8 @@ import io.lockstep.kv.command.Result.TtlKeyPut;
 import io.lockstep.kv.key.CounterValue;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.kv.watch.EventLog;
-import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -127,9 +125,11 @@ final class KeyCommands {
   /** Removes the first {@code limit} keys of a range that contains {@code count} keys. */
   static KeysDeleted removeFirst(Draft draft, KeyRange range, long count, long limit) {
     int removed = (int) Math.min(count, limit);
-    MapCursor<Bytes, KeyRecord> records = draft.keys.cursor(range.from());
-    for (int i = 0; i < removed; i++) {
-      KeyRecord record = Invariant.present(records.nextValue(), "the range has the counted keys");
+    int left = removed;
+    for (KeyRecord record : draft.keys.startingAt(range.from()).values()) {
+      if (left-- <= 0) {
+        break;
+      }
       LeaseId lease = record.meta().lease();
       if (lease != null) {
         detach(draft, lease, record.key());

@@ -227,7 +227,7 @@ final class LeaseAuthorization {
         return Need.onKey(Verb.WRITE, key);
       }
       Bytes end = allowed.end();
-      key = end == null ? null : keys.cursor(end).nextKey();
+      key = end == null ? null : keys.startingAt(end).firstKey();
     }
     return null;
   }
@@ -241,7 +241,7 @@ final class LeaseAuthorization {
         return Need.onLock(Verb.WRITE, name);
       }
       LockName end = name.endOf(allowed);
-      name = end == null ? null : locks.cursor(end).nextKey();
+      name = end == null ? null : locks.startingAt(end).firstKey();
     }
     return null;
   }

@@ -30,7 +30,6 @@ import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lock.GrantEnd;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.raft.Invariant;
@@ -167,14 +166,12 @@ final class LeaseCommands {
       SortedSet<LockName> freed) {
     String user = draft.access.pastUser(lease.id(), draft.level);
     endWithKeys(draft, lease, leaseEnd);
-    MapCursor<LockName, TicketId> locks = lease.locks().cursor();
-    for (var held = locks.next(); held != null; held = locks.next()) {
+    for (var held : lease.locks()) {
       LockGrants.endGrant(
           draft, draft.locks.require(held.key()), held.value(), grantEnd, reason, user);
       freed.add(held.key());
     }
-    MapCursor<LockName, TicketId> waits = lease.waitingFor().cursor();
-    for (var queued = waits.next(); queued != null; queued = waits.next()) {
+    for (var queued : lease.waitingFor()) {
       WaitOutcome.storeLeaseEnd(draft, lease.id(), queued.value());
       LockGrants.removeFromQueue(draft, draft.locks.require(queued.key()), queued.value());
       freed.add(queued.key());
@@ -185,8 +182,7 @@ final class LeaseCommands {
     endWithWorkerId(draft, lease, leaseEnd, draft.nextRevision());
     draft.leaseEnded(leaseEnd, lease.id());
     KeyChange change = leaseEnd == LeaseEnd.EXPIRED ? KeyChange.EXPIRE : KeyChange.DELETE;
-    MapCursor<Bytes, Boolean> keys = lease.keys().cursor();
-    for (Bytes key = keys.nextKey(); key != null; key = keys.nextKey()) {
+    for (Bytes key : lease.keys().keys()) {
       KeyRecord record = Invariant.present(draft.keys.get(key), "a key on a lease exists");
       KeyCommands.removeDetached(draft, record, change);
     }

@@ -11,7 +11,6 @@ import io.lockstep.kv.command.Result.LeaseGranted;
 import io.lockstep.kv.command.Result.PeriodClaimed;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.command.TicketId;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.quota.TicketOwners;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,8 +83,7 @@ final class LeaseOwners {
    */
   private static List<LeaseId> leasesOfEntry(Draft draft) {
     List<LeaseId> created = new ArrayList<>();
-    MapCursor<LeaseId, ?> leases = draft.leases.live(new LeaseId(draft.index - 1, Long.MAX_VALUE));
-    for (LeaseId id = leases.nextKey(); id != null; id = leases.nextKey()) {
+    for (LeaseId id : draft.leases.live(new LeaseId(draft.index - 1, Long.MAX_VALUE)).keys()) {
       created.add(id);
     }
     return created;

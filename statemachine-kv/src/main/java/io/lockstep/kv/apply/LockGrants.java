@@ -21,7 +21,6 @@ import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaitingRequest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.kv.watch.Event.LockChange;
 import io.lockstep.kv.watch.LockTimes;
@@ -152,8 +151,7 @@ final class LockGrants {
   }
 
   private static void removeWaitersOf(Draft draft, LeaseId id, SortedSet<LockName> freed) {
-    MapCursor<LockName, TicketId> waits = draft.leases.require(id).waitingFor().cursor();
-    for (var queued = waits.next(); queued != null; queued = waits.next()) {
+    for (var queued : draft.leases.require(id).waitingFor()) {
       Lock lock = draft.locks.require(queued.key());
       if (lock.queue().get(queued.value()) != null) {
         WaitOutcome.storeLeaseEnd(draft, id, queued.value());
@@ -231,14 +229,16 @@ final class LockGrants {
    */
   static void endRequestsOf(Draft draft, Server server, ExpiryStep step) {
     SortedSet<LockName> freed = new TreeSet<>();
-    MapCursor<TicketId, ?> tickets = draft.tickets.ticketsOf(server);
-    TicketId ticket = tickets.nextKey();
-    while (ticket != null && step.take(draft.tickets.locksOf(ticket).size())) {
+    boolean unfinished = false;
+    for (TicketId ticket : draft.tickets.ticketsOf(server).keys()) {
+      unfinished = !step.take(draft.tickets.locksOf(ticket).size());
+      if (unfinished) {
+        break;
+      }
       freed.addAll(removeRequests(draft, ticket, request -> request.endsWith(server)));
-      ticket = tickets.nextKey();
     }
     long silentMillis = Math.max(0, draft.now - draft.limits.serverSilenceMillis() - 1);
-    if (ticket != null && draft.tickets.contactedAfter(server, silentMillis)) {
+    if (unfinished && draft.tickets.contactedAfter(server, silentMillis)) {
       draft.tickets = draft.tickets.withLastContact(server, silentMillis);
     }
     grantNext(draft, freed);

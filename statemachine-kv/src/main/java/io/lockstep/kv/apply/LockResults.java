@@ -111,7 +111,7 @@ public record LockResults(
     if (next == null || next.isDisconnected()) {
       next =
           Invariant.present(
-              lock.queue().connected().nextValue(), "a lock that is not free has a waiter");
+              lock.queue().connected().firstValue(), "a lock that is not free has a waiter");
     }
     return next.status() instanceof Confirming(long index, long until)
         ? Math.max(0, until - now) + 1

@@ -89,8 +89,8 @@ final class ObjectBudget {
         quotas
             .objects()
             .entries()
-            .cursor(new ObjectCharges.Key(ObjectKind.SHARD, group.name(), ""))
-            .next();
+            .startingAt(new ObjectCharges.Key(ObjectKind.SHARD, group.name(), ""))
+            .firstEntry();
     if (draft.level >= Level.FIFTH
         && charge != null
         && charge.key().kind() == ObjectKind.SHARD

@@ -36,7 +36,6 @@ import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaitingRequest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.primitive.StoredAnswer;
@@ -209,12 +208,11 @@ final class OverdueDependencies {
 
   /** The answer to a retry reports the leases that the first attempt created or renewed. */
   private void answer(StoredAnswer first) {
-    MapCursor<LeaseId, Lease> created =
-        draft.leases.live(new LeaseId(first.index() - 1, Long.MAX_VALUE));
-    LeaseId id = created.nextKey();
-    while (id != null && id.index() == first.index()) {
+    for (LeaseId id : draft.leases.live(new LeaseId(first.index() - 1, Long.MAX_VALUE)).keys()) {
+      if (id.index() != first.index()) {
+        break;
+      }
       lease(id);
-      id = created.nextKey();
     }
     if (first.result() instanceof Result.Renewed renewed) {
       for (RenewalResult result : renewed.results()) {
@@ -376,8 +374,7 @@ final class OverdueDependencies {
 
   private <V> void leasesOf(OrderedMap<?, V> holders, Function<V, @Nullable LeaseId> leaseOf) {
     if (mayExamine(holders.size())) {
-      MapCursor<?, V> cursor = holders.cursor();
-      for (V holder = cursor.nextValue(); holder != null; holder = cursor.nextValue()) {
+      for (V holder : holders.values()) {
         lease(leaseOf.apply(holder));
       }
     }

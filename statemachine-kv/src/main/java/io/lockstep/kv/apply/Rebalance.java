@@ -1,7 +1,6 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Level;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardPlan;
 import io.lockstep.kv.shard.ShardSet;
@@ -27,9 +26,12 @@ final class Rebalance {
 
   /** Runs the steps that have waited longest, each with its own revision. */
   static void runDue(Draft draft) {
-    MapCursor<?, Bytes> names = draft.shards.byNextStep();
+
     int left = draft.rules.shardStep();
-    for (Bytes name = names.nextValue(); name != null && left > 0; name = names.nextValue()) {
+    for (Bytes name : draft.shards.byNextStep().values()) {
+      if (left <= 0) {
+        return;
+      }
       ShardGroup group = draft.shards.groups().require(name);
       if (group.nextStepMillis() > draft.now) {
         return;

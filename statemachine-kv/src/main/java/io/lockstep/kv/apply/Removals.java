@@ -107,7 +107,7 @@ public final class Removals {
       case Transfer transfer -> isHeld(state, transfer.name(), transfer.claim());
       case CancelWait cancel -> state.tickets().lockOf(cancel.ticket()) != null;
       case LockForce force -> hasGrant(state, force);
-      case RemovePool(Bytes pool) -> Objects.equals(pool, state.workers().pools(pool).nextKey());
+      case RemovePool(Bytes pool) -> Objects.equals(pool, state.workers().pools(pool).firstKey());
       case RemoveLatch remove -> table.latch(remove.name()) != null;
       case FinishOnce finish -> table.once(finish.name()).periodOfClaim(finish.token()) != null;
       case Command.ReopenPeriod reopen ->

@@ -4,7 +4,7 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.WaitQueue.Position;
 import io.lockstep.kv.lock.Waiter;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -37,7 +37,7 @@ final class SkippedWaiters {
   }
 
   /** The connected waiters after the last searched position, in order. */
-  MapCursor<Position, Waiter> unsearched(Lock lock) {
+  MapEntries<Position, Waiter> unsearched(Lock lock) {
     Position searched = searchedTo.get(lock.name());
     return searched == null ? lock.queue().connected() : lock.queue().connectedAfter(searched);
   }

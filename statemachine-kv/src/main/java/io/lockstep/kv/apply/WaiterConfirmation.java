@@ -7,11 +7,9 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lock.Lock;
-import io.lockstep.kv.lock.WaitQueue;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaiterStatus;
 import io.lockstep.kv.lock.WaiterStatus.Confirming;
-import io.lockstep.kv.map.MapCursor;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -94,8 +92,7 @@ final class WaiterConfirmation {
     silent.put(waiter.ticket(), waiter);
     if (!draft.tickets.contactedAfter(server, sinceMillis)) {
       for (LockName name : draft.tickets.locksOf(waiter.ticket())) {
-        MapCursor<WaitQueue.Position, Waiter> queue = draft.locks.require(name).queue().connected();
-        for (Waiter next = queue.nextValue(); next != null; next = queue.nextValue()) {
+        for (Waiter next : draft.locks.require(name).queue().connected().values()) {
           draft.meter.visit(1);
           if (waitsOnlyAt(next, server)) {
             silent.put(next.ticket(), next);

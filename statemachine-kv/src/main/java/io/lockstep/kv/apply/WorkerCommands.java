@@ -16,14 +16,12 @@ import io.lockstep.kv.command.Result.Done;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.kv.primitive.WorkerPool.Reservation;
 import io.lockstep.kv.primitive.WorkerPool.Slot;
 import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.kv.primitive.WorkerTable.Held;
 import io.lockstep.kv.watch.Event.LeaseEnd;
-import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
@@ -104,10 +102,12 @@ final class WorkerCommands {
   private static int soonestUsable(Draft draft, WorkerPool pool, long wall) {
     int soonest = -1;
     long shortestWait = Long.MAX_VALUE;
-    MapCursor<Integer, Boolean> free = pool.free().cursor();
-    for (int left = Math.min(CANDIDATES_MAX, pool.free().size()); left > 0; left--) {
+    int left = CANDIDATES_MAX;
+    for (int number : pool.free().keys()) {
+      if (left-- == 0) {
+        break;
+      }
       draft.meter.search(1);
-      int number = Invariant.present(free.nextKey(), "the cursor has as many keys as its map");
       Slot slot = pool.slots().require(number);
       long wait = slot.limitMillis() - Math.max(wall, slot.wallMillisMax(draft.now));
       if (wait <= 0) {

@@ -5,7 +5,6 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RunResult;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.quota.UserCounts;
 import io.lockstep.raft.bytes.Bytes;
@@ -56,10 +55,10 @@ public record JobTable(
    */
   public @Nullable Job replaceable(long quotaBytes, String user, boolean hasPeriod) {
     IdleJob own =
-        idle.cursor(
+        idle.startingAt(
                 new IdleJob(
                     user, IdleJob.KeepPriority.ONE_GOOD_RUN, 0, new JobName(Bytes.EMPTY, false)))
-            .nextKey();
+            .firstKey();
     IdleJob any = isBelowShare(user, room(quotaBytes, hasPeriod)) ? idle.firstKey() : null;
     IdleJob found = own != null && own.user().equals(user) ? own : any;
     return found == null ? null : jobs.get(found.name());
@@ -115,8 +114,7 @@ public record JobTable(
   /** Ends the runs whose grants a restore has ended. */
   public JobTable restored(Predicate<LeaseId> keepsClaim, long now) {
     JobTable table = this;
-    MapCursor<JobName, Job> cursor = jobs.cursor();
-    for (Job job = cursor.nextValue(); job != null; job = cursor.nextValue()) {
+    for (Job job : jobs.values()) {
       Job changed = job;
       for (Run run : job.runs()) {
         if (run.isRunning() && (job.name().isLock() || !keepsClaim.test(run.lease()))) {

@@ -20,8 +20,8 @@ public final class KeyDifferences implements Differences {
   /** Both key spaces must belong to one history. */
   public KeyDifferences(KeySpace earlierSpace, KeySpace laterSpace, Bytes prefix) {
     this.prefix = prefix;
-    earlierKeys = earlierSpace.cursor(prefix);
-    laterKeys = laterSpace.cursor(prefix);
+    earlierKeys = earlierSpace.startingAt(prefix).cursor();
+    laterKeys = laterSpace.startingAt(prefix).cursor();
     earlier = next(earlierKeys);
     later = next(laterKeys);
   }

@@ -3,6 +3,7 @@ package io.lockstep.kv.key;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.map.OrderedMapBuilder;
 import io.lockstep.raft.bytes.Bytes;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * All keys at one revision. Immutable: a change returns a new key space, which shares unchanged
  * nodes with the old one.
  */
-public final class KeySpace {
+public final class KeySpace implements MapEntries<Bytes, KeyRecord> {
   /** No keys. */
   public static final KeySpace EMPTY =
       new KeySpace(OrderedMap.natural((key, record) -> record.digest()));
@@ -104,13 +105,14 @@ public final class KeySpace {
   }
 
   /** A cursor before the first key. */
+  @Override
   public MapCursor<Bytes, KeyRecord> cursor() {
     return records.cursor();
   }
 
-  /** A cursor before the first key that is not less than {@code from}. */
-  public MapCursor<Bytes, KeyRecord> cursor(Bytes from) {
-    return records.cursor(from);
+  /** The keys that are not less than {@code from}. */
+  public MapEntries<Bytes, KeyRecord> startingAt(Bytes from) {
+    return records.startingAt(from);
   }
 
   /** How many keys start with {@code prefix}. */
@@ -129,10 +131,8 @@ public final class KeySpace {
   /** The first {@code limit} records of the range. */
   public List<KeyRecord> first(KeyRange range, long limit) {
     List<KeyRecord> found = new ArrayList<>();
-    MapCursor<Bytes, KeyRecord> cursor = records.cursor(range.from());
-    while (found.size() < limit) {
-      KeyRecord record = cursor.nextValue();
-      if (record == null || !range.isBeforeEnd(record.key())) {
+    for (KeyRecord record : records.startingAt(range.from()).values()) {
+      if (found.size() >= limit || !range.isBeforeEnd(record.key())) {
         break;
       }
       found.add(record);
@@ -149,17 +149,17 @@ public final class KeySpace {
    */
   public RangePage range(Bytes prefix, @Nullable Bytes after, int limit, long bytesMax) {
     List<KeyRecord> items = new ArrayList<>();
-    MapCursor<Bytes, KeyRecord> cursor = records.cursor(start(prefix, after));
     long bytes = 0;
-    KeyRecord record = cursor.nextValue();
-    while (record != null && record.key().startsWith(prefix)) {
+    for (KeyRecord record : records.startingAt(start(prefix, after)).values()) {
+      if (!record.key().startsWith(prefix)) {
+        break;
+      }
       bytes += record.key().length();
       bytes += record.value().length();
       if (items.size() >= limit || bytes > bytesMax && !items.isEmpty()) {
         return new RangePage(items, true, count(prefix));
       }
       items.add(record);
-      record = cursor.nextValue();
     }
     return new RangePage(items, false, count(prefix));
   }
@@ -184,7 +184,7 @@ public final class KeySpace {
     long bytes = 0;
     Delimiter search = new Delimiter(delimiter);
     Bytes from = startOfListing(prefix, search, after);
-    MapCursor<Bytes, KeyRecord> cursor = from == null ? null : records.cursor(from);
+    MapCursor<Bytes, KeyRecord> cursor = from == null ? null : records.startingAt(from).cursor();
     Bytes key = cursor == null ? null : cursor.nextKey();
     while (cursor != null && key != null && key.startsWith(prefix)) {
       Bytes common = search.commonPrefix(key, prefix);
@@ -199,7 +199,7 @@ public final class KeySpace {
         prefixes.add(common);
         last = common;
         Bytes end = KeyRange.prefix(common).end();
-        cursor = end == null ? null : records.cursor(end);
+        cursor = end == null ? null : records.startingAt(end).cursor();
       }
       key = cursor == null ? null : cursor.nextKey();
     }

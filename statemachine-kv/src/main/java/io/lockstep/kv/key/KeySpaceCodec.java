@@ -5,7 +5,6 @@ import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Stamp;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
@@ -21,8 +20,7 @@ public final class KeySpaceCodec {
 
   public static void write(ItemWriter out, KeySpace keys, StampCodec stamps) throws IOException {
     Fields.writeCount(out, keys.size());
-    MapCursor<?, KeyRecord> cursor = keys.cursor();
-    for (KeyRecord record = cursor.nextValue(); record != null; record = cursor.nextValue()) {
+    for (KeyRecord record : keys.values()) {
       ByteWriter item = out.begin();
       stamps.write(item, record.stamp());
       write(item, record);

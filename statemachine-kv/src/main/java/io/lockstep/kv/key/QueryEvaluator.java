@@ -4,7 +4,6 @@ import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyQuery;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Result.RecordsFound;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -80,10 +79,12 @@ public final class QueryEvaluator {
 
   private static List<KeyRecord> matching(KeyQuery query, KeySpace keys, long read) {
     List<KeyRecord> matching = new ArrayList<>();
-    MapCursor<Bytes, KeyRecord> cursor = keys.cursor(query.range().from());
-    for (long i = 0; i < read; i++) {
-      KeyRecord record = cursor.nextValue();
-      if (record != null && isWithin(query.bounds(), record)) {
+    long left = read;
+    for (KeyRecord record : keys.startingAt(query.range().from()).values()) {
+      if (left-- <= 0) {
+        break;
+      }
+      if (isWithin(query.bounds(), record)) {
         matching.add(record);
       }
     }

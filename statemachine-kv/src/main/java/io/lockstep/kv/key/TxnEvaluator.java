@@ -8,7 +8,6 @@ import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.Operand;
 import io.lockstep.kv.command.Operator;
 import io.lockstep.kv.command.Transaction;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Comparator;
@@ -88,19 +87,18 @@ public final class TxnEvaluator {
   }
 
   private boolean holds(Compare.Keys compared) {
-    MapCursor<Bytes, KeyRecord> cursor = keys.cursor(compared.range().from());
-    KeyRecord record = cursor.nextValue();
-    if (record == null || !compared.range().isBeforeEnd(record.key())) {
-      return holds(compared, null);
-    }
-    while (record != null && compared.range().isBeforeEnd(record.key())) {
+    boolean empty = true;
+    for (KeyRecord record : keys.startingAt(compared.range().from()).values()) {
+      if (!compared.range().isBeforeEnd(record.key())) {
+        break;
+      }
+      empty = false;
       meter.visit(1);
       if (!holds(compared, record)) {
         return false;
       }
-      record = cursor.nextValue();
     }
-    return true;
+    return !empty || holds(compared, null);
   }
 
   private boolean holds(Compare.Keys compared, @Nullable KeyRecord record) {

@@ -8,7 +8,7 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.lease.LeaseDeadlines.Due;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.Fifo;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.map.OrderedMapBuilder;
 import io.lockstep.kv.map.Surcharge;
@@ -160,24 +160,17 @@ public final class LeaseTable {
     return live.require(id);
   }
 
-  /** A cursor over the live leases, in the order of their ids. */
-  public MapCursor<LeaseId, Lease> live() {
-    return live.cursor();
+  /** The live leases, in the order of their ids. */
+  public MapEntries<LeaseId, Lease> live() {
+    return live;
   }
 
   /**
-   * A cursor over the live leases with a greater id than {@code after}, or over all live leases if
-   * {@code after} is null.
+   * The live leases with a greater id than {@code after}, or all live leases if {@code after} is
+   * null.
    */
-  public MapCursor<LeaseId, Lease> live(@Nullable LeaseId after) {
-    if (after == null) {
-      return live.cursor();
-    }
-    MapCursor<LeaseId, Lease> cursor = live.cursor(after);
-    if (live.contains(after)) {
-      cursor.nextKey();
-    }
-    return cursor;
+  public MapEntries<LeaseId, Lease> live(@Nullable LeaseId after) {
+    return live.after(after);
   }
 
   /** The ended leases that the table still remembers, in the order in which they ended. */
@@ -201,14 +194,14 @@ public final class LeaseTable {
     return first == null ? Long.MAX_VALUE : first.deadlineMillis();
   }
 
-  /** A cursor over the ids of the live leases, in the order of their deadlines. */
-  public MapCursor<?, LeaseId> byDeadline() {
-    return due.all().cursor();
+  /** The ids of the live leases, in the order of their deadlines. */
+  public MapEntries<?, LeaseId> byDeadline() {
+    return due.all();
   }
 
   /** As {@link #byDeadline}, for the leases that hold or await a lock of either API. */
-  public MapCursor<?, LeaseId> withLocksByDeadline() {
-    return due.withLocks().cursor();
+  public MapEntries<?, LeaseId> withLocksByDeadline() {
+    return due.withLocks();
   }
 
   /**
@@ -336,8 +329,7 @@ public final class LeaseTable {
   /** Builds a new map of the leases that expire after {@code last}. */
   private OrderedMap<LeaseId, Lease> liveAfter(Due last) {
     OrderedMapBuilder<LeaseId, Lease> builder = live.builder();
-    MapCursor<LeaseId, Lease> leases = live.cursor();
-    for (Lease lease = leases.nextValue(); lease != null; lease = leases.nextValue()) {
+    for (Lease lease : live.values()) {
       if (Due.of(lease).compareTo(last) > 0) {
         builder.add(lease.id(), lease);
       }

@@ -155,8 +155,7 @@ public final class SharedGrantExpiries {
       return this;
     }
     SharedGrantExpiries changed = isLarge(lease) ? withDeadline(lease) : this;
-    var grants = lease.shared().cursor();
-    for (var grant = grants.next(); grant != null; grant = grants.next()) {
+    for (var grant : lease.shared()) {
       changed = changed.withGrant(grant.key(), lease, grant.value());
     }
     return changed;
@@ -171,8 +170,7 @@ public final class SharedGrantExpiries {
         isLarge(lease)
             ? new SharedGrantExpiries(byLock, new Deadlines(deadlines.byLease.remove(lease.id())))
             : this;
-    var grants = lease.shared().cursor();
-    for (var grant = grants.next(); grant != null; grant = grants.next()) {
+    for (var grant : lease.shared()) {
       changed = changed.withoutGrant(grant.key(), lease, grant.value());
     }
     return changed;

@@ -57,8 +57,7 @@ record SortedGrants(OrderedMap<Expiry, LeaseId> grants, OrderedMap<Expiry, Lease
       OrderedMap<LeaseId, SharedGrant> byLease, OrderedMap<LeaseId, Long> deadlines) {
     List<Entry<Expiry, LeaseId>> grants = new ArrayList<>(byLease.size());
     List<Entry<Expiry, LeaseId>> delays = new ArrayList<>();
-    MapCursor<LeaseId, SharedGrant> cursor = byLease.cursor();
-    for (var held = cursor.next(); held != null; held = cursor.next()) {
+    for (var held : byLease) {
       long deadline = deadlines.require(held.key());
       grants.add(new Entry<>(Expiry.of(deadline, held.value()), held.key()));
       if (held.value().request().delayMillis() > 0) {
@@ -107,7 +106,7 @@ record SortedGrants(OrderedMap<Expiry, LeaseId> grants, OrderedMap<Expiry, Lease
 
   /** A cursor over the grants that expire at {@code millis} or later. */
   MapCursor<Expiry, LeaseId> from(long millis) {
-    return grants.cursor(new Expiry(millis, FIRST_TICKET));
+    return grants.startingAt(new Expiry(millis, FIRST_TICKET)).cursor();
   }
 
   /** Merges two cursors over grants. Owned by one thread. */

@@ -4,7 +4,6 @@ import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import java.util.Objects;
 
@@ -59,8 +58,7 @@ public record Contention(
       return this;
     }
     OrderedMap<TicketId, TicketId> rest = deadlocked;
-    MapCursor<TicketId, TicketId> cursor = deadlocked.cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : deadlocked) {
       rest = entry.value().equals(first) ? rest.remove(entry.key()) : rest;
     }
     return new Contention(refusals, rest);

@@ -3,6 +3,7 @@ package io.lockstep.kv.lock;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The current grants of a lock, an election or a semaphore: none, one exclusive grant, or any
  * number of shared ones. Immutable; a lookup by ticket or by token takes O(log n).
  */
-public final class Grants {
+public final class Grants implements MapEntries<TicketId, Grant> {
   /** No grants. */
   public static final Grants NONE =
       new Grants(
@@ -88,23 +89,24 @@ public final class Grants {
    * if there is none.
    */
   public @Nullable Grant firstByToken(long token) {
-    TokenKey first = byToken.cursor(new TokenKey(token, FIRST_TICKET)).nextKey();
+    TokenKey first = byToken.startingAt(new TokenKey(token, FIRST_TICKET)).firstKey();
     return first == null || first.token() != token ? null : byTicket.require(first.ticket());
   }
 
   /** All grants with this token, in the order of their tickets. */
   public List<Grant> allByToken(long token) {
     List<Grant> all = new ArrayList<>();
-    MapCursor<TokenKey, TicketId> cursor = byToken.cursor(new TokenKey(token, FIRST_TICKET));
-    TokenKey key = cursor.nextKey();
-    while (key != null && key.token() == token) {
+    for (TokenKey key : byToken.startingAt(new TokenKey(token, FIRST_TICKET)).keys()) {
+      if (key.token() != token) {
+        break;
+      }
       all.add(byTicket.require(key.ticket()));
-      key = cursor.nextKey();
     }
     return all;
   }
 
   /** A cursor over all grants, in the order of their tickets. */
+  @Override
   public MapCursor<TicketId, Grant> cursor() {
     return byTicket.cursor();
   }
@@ -112,9 +114,11 @@ public final class Grants {
   /** The first {@code max} grants, in the order of their tickets. */
   public List<Grant> first(int max) {
     List<Grant> first = new ArrayList<>(Math.min(max, size()));
-    MapCursor<TicketId, Grant> cursor = byTicket.cursor();
-    for (int i = 0; i < max && i < size(); i++) {
-      first.add(Invariant.present(cursor.nextValue(), "a map has as many entries as its size"));
+    for (Grant grant : byTicket.values()) {
+      if (first.size() >= max) {
+        break;
+      }
+      first.add(grant);
     }
     return first;
   }
@@ -122,11 +126,11 @@ public final class Grants {
   /** The {@code max} grants that were made first, in the order of their tokens. */
   public List<Grant> oldest(int max) {
     List<Grant> oldest = new ArrayList<>(Math.min(max, size()));
-    MapCursor<TokenKey, TicketId> cursor = byToken.cursor();
-    TicketId ticket = cursor.nextValue();
-    while (ticket != null && oldest.size() < max) {
+    for (TicketId ticket : byToken.values()) {
+      if (oldest.size() >= max) {
+        break;
+      }
       oldest.add(byTicket.require(ticket));
-      ticket = cursor.nextValue();
     }
     return oldest;
   }

@@ -6,7 +6,6 @@ import io.lockstep.kv.command.Intent;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 
 /**
@@ -55,8 +54,7 @@ public record IntentTable(
     OrderedMap<TicketId, Broken> kept = broken;
     if (kept.size() == BROKEN_MAX) {
       Broken oldest = wait;
-      MapCursor<TicketId, Broken> cursor = kept.cursor();
-      for (Broken next = cursor.nextValue(); next != null; next = cursor.nextValue()) {
+      for (Broken next : kept.values()) {
         oldest = next.index() < oldest.index() ? next : oldest;
       }
       kept = kept.remove(oldest.cycle().first().ticket());

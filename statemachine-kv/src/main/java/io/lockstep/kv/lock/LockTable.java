@@ -4,6 +4,7 @@ import io.lockstep.kv.command.Cycle;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.map.Surcharge;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * and locks with a lock delay by the time at which the delay ends. Immutable; a change takes O(log
  * n).
  */
-public final class LockTable {
+public final class LockTable implements MapEntries<LockName, Lock> {
   /** No locks. */
   public static final LockTable EMPTY =
       new LockTable(
@@ -105,13 +106,14 @@ public final class LockTable {
   }
 
   /** A cursor over all locks, by name. */
+  @Override
   public MapCursor<LockName, Lock> cursor() {
     return locks.cursor();
   }
 
-  /** A cursor over the locks in name order, starting at {@code name}. */
-  public MapCursor<LockName, Lock> cursor(LockName name) {
-    return locks.cursor(name);
+  /** The locks in name order, starting at {@code name}. */
+  public MapEntries<LockName, Lock> startingAt(LockName name) {
+    return locks.startingAt(name);
   }
 
   /** The lock that has been idle for the longest time; null if none is idle. */

@@ -6,6 +6,7 @@ import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lock.WaiterStatus.Confirming;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
@@ -125,8 +126,7 @@ public final class TicketIndex {
 
   private TicketIndex withServers(OrderedMap<Server, WaitingNode> changed) {
     long oldest = Long.MAX_VALUE;
-    MapCursor<Server, WaitingNode> cursor = changed.cursor();
-    for (WaitingNode next = cursor.nextValue(); next != null; next = cursor.nextValue()) {
+    for (WaitingNode next : changed.values()) {
       oldest = next.tickets().isEmpty() ? oldest : Math.min(oldest, next.lastContactMillis());
     }
     return new TicketIndex(tickets, groups, due, unconfirmed, changed, oldest);
@@ -176,7 +176,7 @@ public final class TicketIndex {
 
   /** The waiter whose confirmation times out first; null if none is being confirmed. */
   public @Nullable Waiter firstConfirming() {
-    MapCursor.Entry<Unconfirmed, Waiter> first = unconfirmed.cursor().next();
+    MapCursor.Entry<Unconfirmed, Waiter> first = unconfirmed.firstEntry();
     return first == null || first.key().disconnected() ? null : first.value();
   }
 
@@ -193,14 +193,14 @@ public final class TicketIndex {
    * after log entry {@code index} and still has that status.
    */
   public void unconfirmedSince(long index, Consumer<Waiter> waiters) {
-    var confirming = unconfirmed.cursor(new Unconfirmed(false, index + 1, FIRST_TICKET));
-    for (var next = confirming.next();
-        next != null && !next.key().disconnected();
-        next = confirming.next()) {
+    for (var next : unconfirmed.startingAt(new Unconfirmed(false, index + 1, FIRST_TICKET))) {
+      if (next.key().disconnected()) {
+        break;
+      }
       waiters.accept(next.value());
     }
-    var disconnected = unconfirmed.cursor(new Unconfirmed(true, index + 1, FIRST_TICKET));
-    for (Waiter next = disconnected.nextValue(); next != null; next = disconnected.nextValue()) {
+    for (Waiter next :
+        unconfirmed.startingAt(new Unconfirmed(true, index + 1, FIRST_TICKET)).values()) {
       waiters.accept(next);
     }
   }
@@ -219,8 +219,7 @@ public final class TicketIndex {
    */
   public List<Server> silentSince(long clusterTimeMillis) {
     List<Server> silent = new ArrayList<>();
-    MapCursor<Server, WaitingNode> cursor = servers.cursor();
-    for (var next = cursor.next(); next != null; next = cursor.next()) {
+    for (var next : servers) {
       if (next.value().lastContactMillis() < clusterTimeMillis
           && !next.value().tickets().isEmpty()) {
         silent.add(next.key());
@@ -240,8 +239,7 @@ public final class TicketIndex {
   /** The last contact with each known node, in cluster time. */
   public SortedMap<Server, Long> lastContacts() {
     SortedMap<Server, Long> contacts = new TreeMap<>();
-    MapCursor<Server, WaitingNode> cursor = servers.cursor();
-    for (var next = cursor.next(); next != null; next = cursor.next()) {
+    for (var next : servers) {
       contacts.put(next.key(), next.value().lastContactMillis());
     }
     return contacts;
@@ -259,9 +257,9 @@ public final class TicketIndex {
   }
 
   /** The tickets that lose a request if {@code server} goes silent, sorted. */
-  public MapCursor<TicketId, ?> ticketsOf(Server server) {
+  public MapEntries<TicketId, ?> ticketsOf(Server server) {
     WaitingNode node = servers.get(server);
-    return (node == null ? WaitingNode.NONE : node.tickets()).cursor();
+    return node == null ? WaitingNode.NONE : node.tickets();
   }
 
   /**
@@ -270,8 +268,7 @@ public final class TicketIndex {
    */
   public TicketIndex withLastContact(Server server, long clusterTimeMillis) {
     OrderedMap<Server, WaitingNode> known = withContact(servers, server, clusterTimeMillis);
-    MapCursor<Server, WaitingNode> cursor = servers.cursor();
-    for (var next = cursor.next(); next != null; next = cursor.next()) {
+    for (var next : servers) {
       boolean old = next.value().lastContactMillis() < clusterTimeMillis - IDLE_NODE_MILLIS;
       if (old && next.value().tickets().isEmpty() && !next.key().equals(server)) {
         known = known.remove(next.key());
@@ -288,8 +285,7 @@ public final class TicketIndex {
    */
   public TicketIndex restored(SortedMap<Server, Long> lastContacts) {
     OrderedMap<Server, WaitingNode> known = servers;
-    MapCursor<Server, WaitingNode> cursor = servers.cursor();
-    for (Server next = cursor.nextKey(); next != null; next = cursor.nextKey()) {
+    for (Server next : servers.keys()) {
       known = lastContacts.containsKey(next) ? known : known.remove(next);
     }
     for (var contact : lastContacts.entrySet()) {

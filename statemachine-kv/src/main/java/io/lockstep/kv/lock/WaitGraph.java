@@ -177,7 +177,7 @@ final class WaitGraph {
 
   private void readLock(Line line) {
     steps.drain(
-        line.lock.queue().connected()::nextValue,
+        line.lock.queue().connected().cursor()::nextValue,
         (Waiter waiter) -> line.queue.add(clientOf(waiter)));
     steps.drain(line.lock.grants().cursor()::nextValue, (Grant grant) -> readGrant(line, grant));
   }

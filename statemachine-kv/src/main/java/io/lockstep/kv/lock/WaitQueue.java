@@ -4,6 +4,7 @@ import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.MapCursor.Entry;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
@@ -112,18 +113,14 @@ public final class WaitQueue {
     return first;
   }
 
-  /** A cursor over the connected waiters, in order. */
-  public MapCursor<Position, Waiter> connected() {
-    return connected.cursor();
+  /** The connected waiters, in order. */
+  public MapEntries<Position, Waiter> connected() {
+    return connected;
   }
 
-  /** A cursor over the connected waiters after {@code position}, in order. */
-  public MapCursor<Position, Waiter> connectedAfter(Position position) {
-    MapCursor<Position, Waiter> cursor = connected.cursor(position);
-    if (connected.contains(position)) {
-      cursor.next();
-    }
-    return cursor;
+  /** The connected waiters after {@code position}, in order. */
+  public MapEntries<Position, Waiter> connectedAfter(Position position) {
+    return connected.after(position);
   }
 
   /** Adds a waiter, or replaces the one with the same ticket and priority. */

@@ -87,7 +87,7 @@ public final class MapCursor<K, V> {
   /**
    * Moves to the next leaf if this one has no entries left. Returns false at the end of the map.
    */
-  private boolean findEntry() {
+  boolean findEntry() {
     while (position == leaf.width()) {
       while (!path.isEmpty() && path.getLast().nextChild == path.getLast().branch.width()) {
         path.removeLast();

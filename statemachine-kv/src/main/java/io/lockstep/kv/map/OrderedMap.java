@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> keys; not null
  * @param <V> values; not null
  */
-public final class OrderedMap<K, V> {
+public final class OrderedMap<K, V> implements MapEntries<K, V> {
   private static final MapKind<?, ?> UNLOADED = new MapKind<>((_, _) -> 0);
 
   private final MapKind<K, V> kind;
@@ -128,11 +128,12 @@ public final class OrderedMap<K, V> {
     return offset < weight() ? root.keyAtWeight(offset) : null;
   }
 
+  @Override
   public @Nullable K firstKey() {
     return isEmpty() ? null : root.firstKey();
   }
 
-  /** The value of the first key; null if the map is empty. */
+  @Override
   public @Nullable V firstValue() {
     return isEmpty() ? null : loaded().firstValue();
   }
@@ -141,14 +142,28 @@ public final class OrderedMap<K, V> {
     return isEmpty() ? null : root.lastKey();
   }
 
-  /** A cursor before the first entry. */
+  @Override
   public MapCursor<K, V> cursor() {
     return MapCursor.atStart(loaded());
   }
 
-  /** A cursor before the first entry whose key is not less than {@code key}. */
-  public MapCursor<K, V> cursor(K key) {
-    return MapCursor.at(loaded(), kind, key);
+  /** The entries whose keys are not less than {@code key}. Unlike {@link #from}, builds no map. */
+  public MapEntries<K, V> startingAt(K key) {
+    return () -> MapCursor.at(loaded(), kind, key);
+  }
+
+  /** The entries whose keys are greater than {@code key}; all entries if it is null. */
+  public MapEntries<K, V> after(@Nullable K key) {
+    if (key == null) {
+      return this;
+    }
+    return () -> {
+      MapCursor<K, V> cursor = MapCursor.at(loaded(), kind, key);
+      if (contains(key)) {
+        cursor.nextKey();
+      }
+      return cursor;
+    };
   }
 
   /**

@@ -2,7 +2,7 @@ package io.lockstep.kv.primitive;
 
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.OncePeriods.Claimed;
 import io.lockstep.raft.Invariant;
@@ -70,8 +70,7 @@ public final class LatchOnceTable {
   public LatchOnceTable without(Bytes name) {
     Latch latch = latches.require(name);
     long weight = Latch.WEIGHT_BYTES + name.length();
-    var ids = latch.arrived().cursor();
-    for (Bytes id = ids.nextKey(); id != null; id = ids.nextKey()) {
+    for (Bytes id : latch.arrived().keys()) {
       weight += Latch.ARRIVAL_WEIGHT_BYTES + id.length();
     }
     return new LatchOnceTable(latches.remove(name), onces, claims, weightBytes - weight);
@@ -94,9 +93,9 @@ public final class LatchOnceTable {
     return claims.get(lease);
   }
 
-  /** A cursor over the leases that hold a claim. */
-  public MapCursor<LeaseId, ?> leases() {
-    return claims.cursor();
+  /** The leases that hold a claim. */
+  public MapEntries<LeaseId, ?> leases() {
+    return claims;
   }
 
   /** Adds a claim. The caller removes it with {@link #freed} when its lease ends. */
@@ -134,14 +133,14 @@ public final class LatchOnceTable {
     return latches.size();
   }
 
-  /** A cursor over all latches, by name. */
-  public MapCursor<Bytes, Latch> latches() {
-    return latches.cursor();
+  /** All latches, by name. */
+  public MapEntries<Bytes, Latch> latches() {
+    return latches;
   }
 
-  /** A cursor over the latches in name order, starting at {@code name}. */
-  public MapCursor<Bytes, Latch> latches(Bytes name) {
-    return latches.cursor(name);
+  /** The latches in name order, starting at {@code name}. */
+  public MapEntries<Bytes, Latch> latches(Bytes name) {
+    return latches.startingAt(name);
   }
 
   /** The number of names with once-per-period work. */
@@ -149,14 +148,14 @@ public final class LatchOnceTable {
     return onces.size();
   }
 
-  /** A cursor over all once-per-period work, by name. */
-  public MapCursor<Bytes, OncePeriods> onces() {
-    return onces.cursor();
+  /** All once-per-period work, by name. */
+  public MapEntries<Bytes, OncePeriods> onces() {
+    return onces;
   }
 
-  /** A cursor over the once-per-period work in name order, starting at {@code name}. */
-  public MapCursor<Bytes, OncePeriods> onces(Bytes name) {
-    return onces.cursor(name);
+  /** The once-per-period work in name order, starting at {@code name}. */
+  public MapEntries<Bytes, OncePeriods> onces(Bytes name) {
+    return onces.startingAt(name);
   }
 
   public long weightBytes() {

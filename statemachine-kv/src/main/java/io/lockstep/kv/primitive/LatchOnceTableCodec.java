@@ -24,20 +24,17 @@ public final class LatchOnceTableCodec {
 
   public static void write(ItemWriter out, LatchOnceTable table) throws IOException {
     Fields.writeCount(out, table.latchCount());
-    var latches = table.latches();
-    for (var next = latches.next(); next != null; next = latches.next()) {
+    for (var next : table.latches()) {
       Latch latch = next.value();
       out.begin().bytes(next.key()).varint(latch.parties()).varint(latch.arrived().size());
       out.end();
-      var ids = latch.arrived().cursor();
-      for (Bytes id = ids.nextKey(); id != null; id = ids.nextKey()) {
+      for (Bytes id : latch.arrived().keys()) {
         out.begin().bytes(id);
         out.end();
       }
     }
     Fields.writeCount(out, table.onceCount());
-    var onces = table.onces();
-    for (var next = onces.next(); next != null; next = onces.next()) {
+    for (var next : table.onces()) {
       write(out, next.key(), next.value());
     }
   }
@@ -45,15 +42,13 @@ public final class LatchOnceTableCodec {
   private static void write(ItemWriter out, Bytes name, OncePeriods once) throws IOException {
     out.begin().bytes(name).varint(once.running().size()).varint(once.done().size());
     out.end();
-    var claims = once.running().cursor();
-    for (var next = claims.next(); next != null; next = claims.next()) {
+    for (var next : once.running()) {
       ByteWriter item = out.begin().bytes(next.key()).varint(next.value().token());
       FieldCodec.write(item, next.value().lease());
       item.bool(!next.value().isExclusive());
       out.end();
     }
-    var done = once.doneTokens().cursor();
-    for (var next = done.next(); next != null; next = done.next()) {
+    for (var next : once.doneTokens()) {
       out.begin().varint(next.key()).bytes(next.value());
       out.end();
     }

@@ -3,6 +3,7 @@ package io.lockstep.kv.primitive;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.quota.UserCounts;
 import io.lockstep.raft.bytes.Bytes;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The stored answers to requests with an idempotency key, indexed by key and by age. Immutable; a
  * change takes O(log n). The caller must remove old answers.
  */
-public final class RequestTable {
+public final class RequestTable implements MapEntries<Long, StoredAnswer> {
   /** No answers. */
   public static final RequestTable EMPTY =
       new RequestTable(
@@ -79,7 +80,7 @@ public final class RequestTable {
    */
   public @Nullable StoredAnswer latestOfSession(RequestKey key) {
     AnswerName name = AnswerName.of(key.scope(), key.text());
-    var latest = name.hasSession() ? answers.cursor(name.startOfSession()).next() : null;
+    var latest = name.hasSession() ? answers.startingAt(name.startOfSession()).firstEntry() : null;
     return latest != null && latest.key().isInSessionOf(name) ? latest.value() : null;
   }
 
@@ -112,11 +113,12 @@ public final class RequestTable {
 
   /** The oldest answer to {@code user}; null if there is none. */
   public @Nullable StoredAnswer oldestOf(String user) {
-    StoredAnswer answer = byUser.cursor(new OfUser(user, 0)).nextValue();
+    StoredAnswer answer = byUser.startingAt(new OfUser(user, 0)).firstValue();
     return answer != null && answer.key().scope().equals(user) ? answer : null;
   }
 
   /** A cursor before the oldest answer. */
+  @Override
   public MapCursor<Long, StoredAnswer> cursor() {
     return byIndex.cursor();
   }

@@ -4,7 +4,6 @@ import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.ResultCodec;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -18,8 +17,7 @@ public final class RequestTableCodec {
 
   public static void write(ItemWriter out, RequestTable table) throws IOException {
     Fields.writeCount(out, table.size());
-    MapCursor<Long, StoredAnswer> answers = table.cursor();
-    for (StoredAnswer answer = answers.nextValue(); answer != null; answer = answers.nextValue()) {
+    for (StoredAnswer answer : table.values()) {
       ByteWriter item = out.begin();
       RequestKey key = answer.key();
       item.text(key.scope()).bytes(key.text()).bytes(key.fingerprint());

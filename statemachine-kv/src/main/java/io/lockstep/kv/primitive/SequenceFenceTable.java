@@ -2,7 +2,7 @@ package io.lockstep.kv.primitive;
 
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.bytes.Bytes;
 
@@ -112,14 +112,14 @@ public final class SequenceFenceTable {
     return sequences.size();
   }
 
-  /** A cursor over all sequences, by name. */
-  public MapCursor<Bytes, Sequence> sequences() {
-    return sequences.cursor();
+  /** All sequences, by name. */
+  public MapEntries<Bytes, Sequence> sequences() {
+    return sequences;
   }
 
-  /** A cursor over the sequences in name order, starting at {@code name}. */
-  public MapCursor<Bytes, Sequence> sequences(Bytes name) {
-    return sequences.cursor(name);
+  /** The sequences in name order, starting at {@code name}. */
+  public MapEntries<Bytes, Sequence> sequences(Bytes name) {
+    return sequences.startingAt(name);
   }
 
   /** The number of fences. */
@@ -127,14 +127,14 @@ public final class SequenceFenceTable {
     return fences.size();
   }
 
-  /** A cursor over all fences, by name. */
-  public MapCursor<Bytes, Long> fences() {
-    return fences.cursor();
+  /** All fences, by name. */
+  public MapEntries<Bytes, Long> fences() {
+    return fences;
   }
 
-  /** A cursor over the fences in name order, starting at {@code name}. */
-  public MapCursor<Bytes, Long> fences(Bytes name) {
-    return fences.cursor(name);
+  /** The fences in name order, starting at {@code name}. */
+  public MapEntries<Bytes, Long> fences(Bytes name) {
+    return fences.startingAt(name);
   }
 
   public long weightBytes() {

@@ -22,8 +22,7 @@ public final class SequenceFenceTableCodec {
 
   public static void write(ItemWriter out, SequenceFenceTable table, int level) throws IOException {
     Fields.writeCount(out, table.sequenceCount());
-    var sequences = table.sequences();
-    for (var next = sequences.next(); next != null; next = sequences.next()) {
+    for (var next : table.sequences()) {
       Sequence sequence = next.value();
       ByteWriter item = out.begin().bytes(next.key()).varint(sequence.next());
       item.i64(sequence.owner()).varint(sequence.since()).varint(sequence.stampEnd());
@@ -36,8 +35,7 @@ public final class SequenceFenceTableCodec {
       out.end();
     }
     Fields.writeCount(out, table.fenceCount());
-    var fences = table.fences();
-    for (var next = fences.next(); next != null; next = fences.next()) {
+    for (var next : table.fences()) {
       out.begin().bytes(next.key()).varint(next.value());
       out.end();
     }

@@ -2,7 +2,7 @@ package io.lockstep.kv.primitive;
 
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.WorkerPool.Slot;
 import io.lockstep.raft.bytes.Bytes;
@@ -45,9 +45,9 @@ public final class WorkerTable {
     return held.get(lease);
   }
 
-  /** A cursor over the leases that hold a worker id. */
-  public MapCursor<LeaseId, ?> leases() {
-    return held.cursor();
+  /** The leases that hold a worker id. */
+  public MapEntries<LeaseId, ?> leases() {
+    return held;
   }
 
   /** The number of leased worker ids in all pools. */
@@ -92,14 +92,14 @@ public final class WorkerTable {
     return pools.size();
   }
 
-  /** A cursor over all pools, by name. */
-  public MapCursor<Bytes, WorkerPool> pools() {
-    return pools.cursor();
+  /** All pools, by name. */
+  public MapEntries<Bytes, WorkerPool> pools() {
+    return pools;
   }
 
-  /** A cursor over the pools in name order, starting at {@code name}. */
-  public MapCursor<Bytes, WorkerPool> pools(Bytes name) {
-    return pools.cursor(name);
+  /** The pools in name order, starting at {@code name}. */
+  public MapEntries<Bytes, WorkerPool> pools(Bytes name) {
+    return pools.startingAt(name);
   }
 
   public long weightBytes() {

@@ -22,8 +22,7 @@ public final class WorkerTableCodec {
 
   public static void write(ItemWriter out, WorkerTable table) throws IOException {
     Fields.writeCount(out, table.size());
-    var pools = table.pools();
-    for (var next = pools.next(); next != null; next = pools.next()) {
+    for (var next : table.pools()) {
       WorkerPool pool = next.value();
       ByteWriter head = out.begin().bytes(next.key()).u8(pool.bits()).varint(pool.slots().size());
       IdLayout layout = pool.layout();
@@ -31,8 +30,7 @@ public final class WorkerTableCodec {
         layout.writeTo(head);
       }
       out.end();
-      var slots = pool.slots().cursor();
-      for (Slot slot = slots.nextValue(); slot != null; slot = slots.nextValue()) {
+      for (Slot slot : pool.slots().values()) {
         ByteWriter item = out.begin();
         Fields.write(item, slot.lease());
         item.varint(slot.wallMillisMax()).varint(slot.sinceMillis());

@@ -2,7 +2,6 @@ package io.lockstep.kv.quota;
 
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -39,15 +38,14 @@ public record ObjectCharges(OrderedMap<Key, Long> entries, UserCounts totals) {
 
   /** The first user who is charged for an object; null if there is none. */
   public @Nullable String firstUserOf(ObjectKind kind, Bytes name) {
-    Key key = entries.cursor(new Key(kind, name, "")).nextKey();
+    Key key = entries.startingAt(new Key(kind, name, "")).firstKey();
     return key != null && key.kind() == kind && key.name().equals(name) ? key.user() : null;
   }
 
   /** Removes the charges of all users for one object. */
   public ObjectCharges without(ObjectKind kind, Bytes name) {
     ObjectCharges rest = this;
-    MapCursor<Key, Long> cursor = entries.cursor(new Key(kind, name, ""));
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : entries.startingAt(new Key(kind, name, ""))) {
       Key key = entry.key();
       if (key.kind() != kind || !key.name().equals(name)) {
         break;

@@ -5,7 +5,6 @@ import io.lockstep.kv.command.QuotaCodec;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -92,8 +91,7 @@ public final class QuotaTable {
   /** All quotas, in the order of their subjects. */
   public List<Quota> all() {
     List<Quota> all = new ArrayList<>(quotas.size());
-    MapCursor<QuotaSubject, Quota> cursor = quotas.cursor();
-    for (Quota quota = cursor.nextValue(); quota != null; quota = cursor.nextValue()) {
+    for (Quota quota : quotas.values()) {
       all.add(quota);
     }
     return all;
@@ -109,7 +107,7 @@ public final class QuotaTable {
     while (length <= key.length()) {
       Bytes start = key.slice(0, length);
       meter.search(start);
-      Quota next = quotas.cursor(QuotaSubject.prefix(start)).nextValue();
+      Quota next = quotas.startingAt(QuotaSubject.prefix(start)).firstValue();
       if (next == null || next.subject().compareTo(QuotaSubject.prefix(key)) > 0) {
         break;
       }

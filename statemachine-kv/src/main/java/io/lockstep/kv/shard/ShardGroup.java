@@ -5,7 +5,6 @@ import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.ShardLimits;
 import io.lockstep.kv.command.ShardToken;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.map.Weighted;
 import io.lockstep.raft.Invariant;
@@ -74,8 +73,7 @@ public record ShardGroup(
   /** The workers in the order of their names. */
   public List<ShardWorker> workerList() {
     List<ShardWorker> list = new ArrayList<>(workers.size());
-    MapCursor<String, ShardWorker> cursor = workers.cursor();
-    for (ShardWorker worker = cursor.nextValue(); worker != null; worker = cursor.nextValue()) {
+    for (ShardWorker worker : workers.values()) {
       list.add(worker);
     }
     return list;

@@ -2,7 +2,7 @@ package io.lockstep.kv.shard;
 
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.ShardName;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +75,8 @@ public final class ShardTable {
   }
 
   /** The names of the groups, in the order of their next steps. */
-  public MapCursor<?, Bytes> byNextStep() {
-    return steps.cursor();
+  public MapEntries<?, Bytes> byNextStep() {
+    return steps;
   }
 
   /** Adds or replaces a group. */
@@ -103,8 +103,7 @@ public final class ShardTable {
   /** The same groups without their workers. */
   public ShardTable withoutWorkers() {
     ShardTable table = EMPTY;
-    MapCursor<Bytes, ShardGroup> cursor = groups.cursor();
-    for (ShardGroup group = cursor.nextValue(); group != null; group = cursor.nextValue()) {
+    for (ShardGroup group : groups.values()) {
       table = table.with(ShardGroup.empty(group.name(), group.creator(), group.count()));
     }
     return table;

@@ -6,7 +6,6 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.ShardCodec;
 import io.lockstep.kv.command.ShardLimits;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -26,8 +25,7 @@ public final class ShardTableCodec {
 
   public static void write(ItemWriter out, ShardTable table, int level) throws IOException {
     Fields.writeCount(out, table.groups().size());
-    MapCursor<Bytes, ShardGroup> groups = table.groups().cursor();
-    for (ShardGroup group = groups.nextValue(); group != null; group = groups.nextValue()) {
+    for (ShardGroup group : table.groups().values()) {
       ByteWriter item = out.begin().bytes(group.name());
       if (level >= Level.FIFTH) {
         item.text(group.creator()).bool(group.ranked());

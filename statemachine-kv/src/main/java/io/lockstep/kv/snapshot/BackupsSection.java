@@ -4,7 +4,6 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.BackupCodec;
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.BackupSchedule.Backup;
 import io.lockstep.kv.primitive.BackupSchedule.Claim;
@@ -23,8 +22,7 @@ final class BackupsSection {
 
   static void write(State state, ItemWriter out) throws IOException {
     Fields.writeCount(out, state.backups().size());
-    MapCursor<String, BackupSchedule> cursor = state.backups().cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : state.backups()) {
       writeSchedule(out.begin().text(entry.key()), entry.value());
       out.end();
     }

@@ -5,7 +5,6 @@ import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Quota;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.quota.HistoryCharge;
 import io.lockstep.kv.quota.ObjectCharges;
 import io.lockstep.kv.quota.QuotaTable;
@@ -28,8 +27,7 @@ final class ChargesSection {
       out.end();
     }
     Fields.writeCount(out, quotas.objects().entries().size());
-    MapCursor<ObjectCharges.Key, Long> cursor = quotas.objects().entries().cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : quotas.objects().entries()) {
       ObjectCharges.Key key = entry.key();
       out.begin().text(key.kind().text()).bytes(key.name()).text(key.user()).varint(entry.value());
       out.end();

@@ -5,7 +5,6 @@ import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.lock.Contention;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.spi.ItemReader;
 import io.lockstep.raft.spi.ItemWriter;
@@ -17,8 +16,7 @@ final class ContentionSection {
 
   static void write(State state, ItemWriter out) throws IOException {
     Fields.writeCount(out, state.contention().refusals().size());
-    MapCursor<LockName, Long> cursor = state.contention().refusals().cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : state.contention().refusals()) {
       FieldCodec.write(out.begin().varint(entry.value()), entry.key());
       out.end();
     }

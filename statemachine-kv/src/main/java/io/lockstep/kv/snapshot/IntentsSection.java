@@ -9,7 +9,6 @@ import io.lockstep.kv.command.Intent;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lock.HoldLimit;
 import io.lockstep.kv.lock.IntentTable;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
@@ -70,8 +69,7 @@ final class IntentsSection {
       ItemWriter out, OrderedMap<TicketId, V> map, BiConsumer<V, ByteWriter> value)
       throws IOException {
     Fields.writeCount(out, map.size());
-    MapCursor<TicketId, V> cursor = map.cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : map) {
       ByteWriter item = out.begin();
       FieldCodec.write(item, entry.key());
       value.accept(entry.value(), item);

@@ -11,7 +11,6 @@ import io.lockstep.kv.job.JobCalendar;
 import io.lockstep.kv.job.Run;
 import io.lockstep.kv.job.RunStart;
 import io.lockstep.kv.job.SkippedStart;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.spi.ItemReader;
@@ -31,8 +30,7 @@ final class JobsSection {
   static void write(State state, ItemWriter out) throws IOException {
     boolean hasSchedules = state.level() >= Level.EIGHTH;
     Fields.writeCount(out, state.jobs().jobs().size());
-    MapCursor<JobName, Job> cursor = state.jobs().jobs().cursor();
-    for (Job job = cursor.nextValue(); job != null; job = cursor.nextValue()) {
+    for (Job job : state.jobs().jobs().values()) {
       ByteWriter item = out.begin();
       writeJob(item, job, hasSchedules);
       if (state.level() >= Level.NINTH) {

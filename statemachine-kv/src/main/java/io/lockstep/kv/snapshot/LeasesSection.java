@@ -7,7 +7,6 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lease.LeaseTable.Ended;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -24,8 +23,7 @@ import java.io.IOException;
 final class LeasesSection {
   static void write(State state, ItemWriter out) throws IOException {
     Fields.writeCount(out, state.leases().size());
-    MapCursor<?, Lease> live = state.leases().live();
-    for (Lease lease = live.nextValue(); lease != null; lease = live.nextValue()) {
+    for (Lease lease : state.leases().live().values()) {
       ByteWriter item = out.begin();
       FieldCodec.write(item, lease.id());
       item.varint(lease.ttlMillis()).varint(lease.deadlineMillis()).u8(lease.kind().code());

@@ -3,13 +3,11 @@ package io.lockstep.kv.snapshot;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Server;
-import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
 import io.lockstep.kv.lock.Waiter;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,8 +34,7 @@ final class LockTableBuilder {
     }
     last = lock.name();
     table = table.with(lock);
-    MapCursor<TicketId, Grant> grants = lock.grants().cursor();
-    for (Grant grant = grants.nextValue(); grant != null; grant = grants.nextValue()) {
+    for (Grant grant : lock.grants().values()) {
       leases.attachLock(lock.name(), grant);
       tickets = tickets.withTicket(grant.ticket(), lock.name());
     }

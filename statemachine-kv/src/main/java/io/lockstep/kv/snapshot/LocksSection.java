@@ -23,7 +23,6 @@ import io.lockstep.kv.lock.WaitQueue;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaiterStatus;
 import io.lockstep.kv.lock.WaitingRequest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -51,12 +50,10 @@ final class LocksSection {
       out.end();
     }
     Fields.writeCount(out, state.locks().size());
-    MapCursor<LockName, Lock> locks = state.locks().cursor();
-    for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+    for (Lock lock : state.locks().values()) {
       writeLock(out.begin(), lock);
       out.end();
-      MapCursor<TicketId, Grant> grants = lock.grants().cursor();
-      for (Grant grant = grants.nextValue(); grant != null; grant = grants.nextValue()) {
+      for (Grant grant : lock.grants().values()) {
         writeGrant(out.begin(), lock.name(), grant, state.level());
         out.end();
       }

@@ -4,7 +4,6 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LostGrants;
 import io.lockstep.kv.lease.Lease;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.spi.ItemReader;
 import io.lockstep.raft.spi.ItemWriter;
@@ -15,8 +14,7 @@ final class LostGrantsSection {
   private LostGrantsSection() {}
 
   static void write(State state, ItemWriter out) throws IOException {
-    MapCursor<?, Lease> live = state.leases().live();
-    for (Lease lease = live.nextValue(); lease != null; lease = live.nextValue()) {
+    for (Lease lease : state.leases().live().values()) {
       lease.lost().writeTo(out.begin());
       out.end();
     }

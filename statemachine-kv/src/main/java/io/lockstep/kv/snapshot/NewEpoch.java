@@ -26,7 +26,6 @@ import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
 import io.lockstep.kv.lock.WaitQueue;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.primitive.BackupSchedule;
@@ -186,8 +185,7 @@ public final class NewEpoch {
 
   private OrderedMap<String, BackupSchedule> backups() {
     OrderedMap<String, BackupSchedule> backups = BackupSchedule.NONE;
-    MapCursor<String, BackupSchedule> cursor = before.backups().cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : before.backups()) {
       backups = backups.put(entry.key(), entry.value().restored());
     }
     return backups;
@@ -203,8 +201,7 @@ public final class NewEpoch {
   /** Users, roles and quotas stay, and so do the owners of the leases that are still alive. */
   private AccessState access(LeaseTable leases) {
     AccessState access = before.access().with(TicketOwners.EMPTY);
-    MapCursor<LeaseId, String> owners = access.leaseOwners().cursor();
-    for (LeaseId lease = owners.nextKey(); lease != null; lease = owners.nextKey()) {
+    for (LeaseId lease : access.leaseOwners().keys()) {
       if (leases.get(lease) == null) {
         access = access.withoutLease(lease);
       }
@@ -214,8 +211,7 @@ public final class NewEpoch {
 
   private ObjectCharges chargesWithoutEphemerals() {
     ObjectCharges charges = before.access().quotas().objects();
-    MapCursor<Long, Session> sessions = before.tree().sessions().cursor();
-    for (Session session = sessions.nextValue(); session != null; session = sessions.nextValue()) {
+    for (Session session : before.tree().sessions().values()) {
       for (Znode node : before.tree().ephemeralsOf(session)) {
         charges = charges.without(ObjectKind.TREE, node.key());
       }
@@ -228,8 +224,7 @@ public final class NewEpoch {
       return before.keys();
     }
     KeySpace.Builder keys = new KeySpace.Builder();
-    MapCursor<?, KeyRecord> cursor = before.keys().cursor();
-    for (KeyRecord record = cursor.nextValue(); record != null; record = cursor.nextValue()) {
+    for (KeyRecord record : before.keys().values()) {
       KeyMeta meta = record.meta();
       KeyMeta renumbered =
           new KeyMeta(
@@ -252,8 +247,7 @@ public final class NewEpoch {
   private LeaseTable leases() {
     List<Lease> live = new ArrayList<>();
     List<Lease> ending = new ArrayList<>();
-    MapCursor<LeaseId, Lease> cursor = before.leases().live();
-    for (Lease lease = cursor.nextValue(); lease != null; lease = cursor.nextValue()) {
+    for (Lease lease : before.leases().live().values()) {
       Lease after = restarted(lease);
       live.add(after);
       if (endsWithGrants(lease) && lease.keys().isEmpty()) {
@@ -314,8 +308,7 @@ public final class NewEpoch {
     if (before.level() < Level.THIRD) {
       return lost;
     }
-    var locks = lease.locks().cursor();
-    for (var held = locks.next(); held != null; held = locks.next()) {
+    for (var held : lease.locks()) {
       Grant grant = before.locks().require(held.key()).grants().require(held.value());
       lost = lost.with(LostGrant.of(held.key(), grant.token()));
     }
@@ -331,8 +324,7 @@ public final class NewEpoch {
 
   private LockTable locks() {
     LockTable locks = LockTable.EMPTY;
-    var cursor = before.locks().cursor();
-    for (Lock lock = cursor.nextValue(); lock != null; lock = cursor.nextValue()) {
+    for (Lock lock : before.locks().values()) {
       locks = locks.with(unheld(lock));
     }
     return locks;
@@ -344,8 +336,7 @@ public final class NewEpoch {
    */
   private Lock unheld(Lock held) {
     Lock lock = held;
-    var grants = held.grants().cursor();
-    for (Grant grant = grants.nextValue(); grant != null; grant = grants.nextValue()) {
+    for (Grant grant : held.grants().values()) {
       lock =
           lock.ended(
               grant,
@@ -375,10 +366,8 @@ public final class NewEpoch {
    */
   private LatchOnceTable latchesAndPeriods() {
     LatchOnceTable latchesAndPeriods = before.latchesAndPeriods();
-    var onces = before.latchesAndPeriods().onces();
-    for (var once = onces.next(); once != null; once = onces.next()) {
-      var claims = once.value().running().cursor();
-      for (var claim = claims.next(); claim != null; claim = claims.next()) {
+    for (var once : before.latchesAndPeriods().onces()) {
+      for (var claim : once.value().running()) {
         if (claim.value().token() > committed) {
           latchesAndPeriods =
               latchesAndPeriods.freed(
@@ -395,8 +384,7 @@ public final class NewEpoch {
         SequenceFenceTable.EMPTY.withFirstValues(
             new FirstValues(
                 offset.firstId(known.id()), offset.stamp(known.stamp()), offset.revision()));
-    var sequences = before.sequencesAndFences().sequences();
-    for (var next = sequences.next(); next != null; next = sequences.next()) {
+    for (var next : before.sequencesAndFences().sequences()) {
       Sequence sequence = next.value();
       ids =
           ids.with(
@@ -404,8 +392,7 @@ public final class NewEpoch {
               sequence.leapedTo(
                   offset.id(sequence.next()), offset.index(), offset.stamp(sequence.stampEnd())));
     }
-    var fences = before.sequencesAndFences().fences();
-    for (var next = fences.next(); next != null; next = fences.next()) {
+    for (var next : before.sequencesAndFences().fences()) {
       ids = ids.withFence(next.key(), offset.revision());
     }
     return ids;
@@ -413,8 +400,7 @@ public final class NewEpoch {
 
   private WorkerTable workers() {
     WorkerTable workers = WorkerTable.EMPTY;
-    var pools = before.workers().pools();
-    for (var next = pools.next(); next != null; next = pools.next()) {
+    for (var next : before.workers().pools()) {
       WorkerPool pool = next.value();
       long quarantineEnd = now + quarantineMillis(pool);
       for (int number = 0; number < pool.slots().size(); number++) {
@@ -442,8 +428,7 @@ public final class NewEpoch {
    */
   private long quarantineMillis(WorkerPool pool) {
     long longest = QUARANTINE_MILLIS_MIN;
-    MapCursor<Integer, Slot> slots = pool.slots().cursor();
-    for (Slot slot = slots.nextValue(); slot != null; slot = slots.nextValue()) {
+    for (Slot slot : pool.slots().values()) {
       LeaseId lease = slot.lease();
       if (lease != null) {
         longest = Math.max(longest, before.leases().require(lease).ttlMillis());

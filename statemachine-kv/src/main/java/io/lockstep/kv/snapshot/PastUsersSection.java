@@ -4,7 +4,6 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.PastGrant;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.spi.ItemReader;
@@ -18,8 +17,7 @@ final class PastUsersSection {
   private PastUsersSection() {}
 
   static void write(State state, ItemWriter out) throws IOException {
-    MapCursor<?, Lock> locks = state.locks().cursor();
-    for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+    for (Lock lock : state.locks().values()) {
       ByteWriter item = out.begin();
       lock.past().forEach(grant -> item.text(grant.user()));
       out.end();
@@ -27,8 +25,7 @@ final class PastUsersSection {
   }
 
   static void read(ItemReader in, StateBuilder state) throws IOException {
-    MapCursor<?, Lock> locks = state.locks.table().cursor();
-    for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+    for (Lock lock : state.locks.table().values()) {
       ByteReader item = in.next();
       List<PastGrant> past = new ArrayList<>();
       for (PastGrant grant : lock.past()) {

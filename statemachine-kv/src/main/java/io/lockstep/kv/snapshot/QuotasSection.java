@@ -8,7 +8,6 @@ import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaCodec;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.TicketId;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.quota.QuotaTable;
 import io.lockstep.kv.quota.TicketOwners;
@@ -30,8 +29,7 @@ final class QuotasSection {
     }
     OrderedMap<TicketId, TicketOwners.Owner> owners = state.access().tickets().owners();
     Fields.writeCount(out, owners.size());
-    MapCursor<TicketId, TicketOwners.Owner> cursor = owners.cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : owners) {
       ByteWriter item = out.begin();
       FieldCodec.write(item, entry.key());
       item.text(entry.value().user()).varint(entry.value().locks());

@@ -9,7 +9,7 @@ import io.lockstep.kv.job.JobTable;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lock.Contention;
 import io.lockstep.kv.lock.IntentTable;
-import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.primitive.BackupSchedule;
@@ -55,8 +55,7 @@ final class StateBuilder {
 
   /** Builds the state after all parts were read. */
   State build() {
-    MapCursor<?, KeyRecord> keys = log.keys().cursor();
-    for (KeyRecord record = keys.nextValue(); record != null; record = keys.nextValue()) {
+    for (KeyRecord record : log.keys().values()) {
       LeaseId lease = record.meta().lease();
       if (lease != null) {
         leases.attachKey(lease, record.key());
@@ -64,7 +63,7 @@ final class StateBuilder {
     }
     requireLive(workers.leases());
     requireLive(latchesAndPeriods.leases());
-    requireLive(shards.leases().cursor());
+    requireLive(shards.leases());
     leases.requireSessions(tree);
     return new State(
         appliedIndex,
@@ -90,8 +89,8 @@ final class StateBuilder {
         0);
   }
 
-  private void requireLive(MapCursor<LeaseId, ?> cursor) {
-    for (LeaseId lease = cursor.nextKey(); lease != null; lease = cursor.nextKey()) {
+  private void requireLive(MapEntries<LeaseId, ?> holders) {
+    for (LeaseId lease : holders.keys()) {
       leases.requireLive(lease);
     }
   }

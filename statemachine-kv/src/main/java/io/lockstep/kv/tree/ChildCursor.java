@@ -25,7 +25,7 @@ public final class ChildCursor {
     prefix = Bytes.utf8(range + start);
     nameOffset = Bytes.utf8(range).length();
     Bytes next = after == null ? prefix : Bytes.utf8(range + after + '\0');
-    nodes = tree.nodes().cursor(next.compareTo(prefix) < 0 ? prefix : next);
+    nodes = tree.nodes().startingAt(next.compareTo(prefix) < 0 ? prefix : next).cursor();
   }
 
   /** The next child; null after the last. */

@@ -5,7 +5,6 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.SessionOrigin;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.map.Weighted;
 import io.lockstep.raft.bytes.Bytes;
@@ -100,10 +99,10 @@ public record Session(
    */
   public List<String> ephemerals(String prefix, @Nullable String after, int limit) {
     List<String> page = new ArrayList<>();
-    MapCursor<String, Boolean> paths = ephemerals.cursor(after == null ? prefix : after + '\0');
-    for (String path = paths.nextKey();
-        path != null && page.size() < limit && path.startsWith(prefix);
-        path = paths.nextKey()) {
+    for (String path : ephemerals.startingAt(after == null ? prefix : after + '\0').keys()) {
+      if (page.size() >= limit || !path.startsWith(prefix)) {
+        break;
+      }
       page.add(path);
     }
     return page;

@@ -2,7 +2,6 @@ package io.lockstep.kv.tree;
 
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.map.Surcharge;
 import io.lockstep.kv.tree.Znode.Children;
@@ -266,8 +265,7 @@ public final class Tree {
    */
   public Tree inNewEpoch(long first, long committed, long now) {
     Tree tree = this;
-    MapCursor<Bytes, Znode> all = nodes.cursor();
-    for (Znode node = all.nextValue(); node != null; node = all.nextValue()) {
+    for (Znode node : nodes.values()) {
       if (node.kind() == ZnodeKind.EPHEMERAL) {
         tree = tree.withoutChild(tree.parentOf(node.path()), node, first, now);
       } else if (Math.max(node.content().mzxid(), node.children().pzxid()) > committed) {

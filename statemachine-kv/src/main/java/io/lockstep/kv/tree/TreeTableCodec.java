@@ -4,7 +4,6 @@ import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.TreeCodec;
 import io.lockstep.kv.command.TreeResult;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.tree.Znode.Children;
 import io.lockstep.kv.tree.Znode.Content;
 import io.lockstep.kv.tree.Znode.Lifetime;
@@ -31,8 +30,7 @@ public final class TreeTableCodec {
   public static void write(ItemWriter out, Tree tree) throws IOException {
     Tree written = tree.isUnused() ? Tree.BLANK : tree;
     Fields.writeCount(out, written.sessions().size());
-    MapCursor<Long, Session> sessions = written.sessions().cursor();
-    for (Session session = sessions.nextValue(); session != null; session = sessions.nextValue()) {
+    for (Session session : written.sessions().values()) {
       Session.Connection connection = session.connection();
       ByteWriter item = out.begin().varint(session.id()).bytes(session.passwordHash());
       item.varint(connection.number()).varint(connection.timeoutMillis());
@@ -41,8 +39,7 @@ public final class TreeTableCodec {
       out.end();
     }
     Fields.writeCount(out, written.nodes().size());
-    MapCursor<Bytes, Znode> nodes = written.nodes().cursor();
-    for (Znode node = nodes.nextValue(); node != null; node = nodes.nextValue()) {
+    for (Znode node : written.nodes().values()) {
       write(out.begin().text(node.path()), node);
       out.end();
     }
@@ -85,8 +82,7 @@ public final class TreeTableCodec {
   /** Checks what the commands rely on: each node has its parent, its children and its owner. */
   private static Tree checked(Tree tree) {
     long children = 0;
-    MapCursor<Bytes, Znode> nodes = tree.nodes().cursor();
-    for (Znode node = nodes.nextValue(); node != null; node = nodes.nextValue()) {
+    for (Znode node : tree.nodes().values()) {
       int count = node.children().count();
       boolean fits =
           node.kind() == ZnodeKind.EPHEMERAL

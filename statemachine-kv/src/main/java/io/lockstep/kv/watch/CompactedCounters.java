@@ -7,7 +7,6 @@ import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.key.CounterValue;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.map.Digest;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -120,10 +119,10 @@ record CompactedCounters(long upTo, List<Bytes> prefixes) {
   KeySpace selectFrom(KeySpace keys) {
     KeySpace.Builder covered = new KeySpace.Builder();
     for (Bytes prefix : prefixes) {
-      MapCursor<Bytes, KeyRecord> records = keys.cursor(prefix);
-      for (KeyRecord next = records.nextValue();
-          next != null && next.key().startsWith(prefix);
-          next = records.nextValue()) {
+      for (KeyRecord next : keys.startingAt(prefix).values()) {
+        if (!next.key().startsWith(prefix)) {
+          break;
+        }
         covered.add(next);
       }
     }

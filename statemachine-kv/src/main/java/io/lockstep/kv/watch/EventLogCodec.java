@@ -8,7 +8,6 @@ import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.KeySpaceCodec;
 import io.lockstep.kv.key.StampCodec;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.tree.TreeTableCodec;
 import io.lockstep.kv.tree.ZnodeEvent;
 import io.lockstep.kv.watch.Event.KeyChange;
@@ -175,8 +174,7 @@ public final class EventLogCodec {
       throw new Malformed("revision " + number + " has no events");
     }
     if (counters.beginAt(number)) {
-      MapCursor<Bytes, KeyRecord> records = KeySpaceCodec.read(in, stamps).cursor();
-      for (KeyRecord next = records.nextValue(); next != null; next = records.nextValue()) {
+      for (KeyRecord next : KeySpaceCodec.read(in, stamps).values()) {
         keys = keys.put(next);
       }
     }

@@ -51,7 +51,7 @@ record RevisionSeries(
       return null;
     }
     RevisionChunk earlier =
-        number >= open.first().number() ? null : closed.cursor(number).nextValue();
+        number >= open.first().number() ? null : closed.startingAt(number).firstValue();
     return earlier == null ? open : earlier;
   }
 

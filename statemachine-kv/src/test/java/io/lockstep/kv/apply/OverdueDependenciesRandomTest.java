@@ -12,7 +12,6 @@ import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaiterStatus;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.random.CommandGenerator;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.raft.Entry;
@@ -105,8 +104,7 @@ class OverdueDependenciesRandomTest {
 
   /** Whether a waiter gets its lock only when an overdue lease ends, which may be later. */
   private static boolean awaitsHandOver(State state, State allEnded) {
-    MapCursor<?, Lock> locks = allEnded.locks().cursor();
-    for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+    for (Lock lock : allEnded.locks().values()) {
       Lock actual = state.locks().get(lock.name());
       for (Waiter waiter : lock.queue().first(lock.queue().size())) {
         // The hand-over of several locks begins with a confirmation when the last of them is free.

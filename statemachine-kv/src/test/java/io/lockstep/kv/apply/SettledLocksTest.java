@@ -2,11 +2,9 @@ package io.lockstep.kv.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.lock.Lock;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.random.CommandGenerator;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.raft.Entry;
@@ -41,8 +39,7 @@ class SettledLocksTest {
       generator.learn(step.applied());
       state = step.state();
       Draft draft = new Draft(state, new SafetyRules(), index + 1, 1, now);
-      MapCursor<LockName, Lock> locks = state.locks().cursor();
-      for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+      for (Lock lock : state.locks().values()) {
         LockGrants.grantNext(draft, draft.locks.require(lock.name()));
       }
       long entryIndex = index;

@@ -10,7 +10,6 @@ import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.lock.Lock;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.random.CommandGenerator;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.kv.snapshot.Chunks;
@@ -100,8 +99,7 @@ class WorkMeterRandomTest {
               .state();
     }
     Draft draft = new Draft(state, RULES, state.appliedIndex() + 1, 1, now);
-    MapCursor<?, Lock> locks = state.locks().cursor();
-    for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+    for (Lock lock : state.locks().values()) {
       if (lock.grants().isEmpty()) {
         LockGrants.grantNext(draft, lock);
         assertEquals(state.locks(), draft.locks, name);

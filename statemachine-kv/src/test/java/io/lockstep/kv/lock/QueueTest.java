@@ -10,7 +10,6 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.LockRequest;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -39,8 +38,7 @@ class QueueTest {
 
   private static List<Long> connectedIndexes(WaitQueue queue) {
     List<Waiter> waiters = new ArrayList<>();
-    MapCursor<?, Waiter> cursor = queue.connected();
-    for (Waiter next = cursor.nextValue(); next != null; next = cursor.nextValue()) {
+    for (Waiter next : queue.connected().values()) {
       waiters.add(next);
     }
     return indexes(waiters);

@@ -1,15 +1,18 @@
 package io.lockstep.kv.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NoSuchElementException;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -113,17 +116,30 @@ class OrderedMapTest {
     return map.from(cut);
   }
 
+  @Test
+  void entriesFromAKeyCanBeIteratedTwiceAndThrowAtTheirEnd() {
+    OrderedMap<Integer, String> map =
+        OrderedMap.<Integer, String>natural((key, _) -> key).put(1, "a").put(2, "b");
+    Iterable<String> values = map.after(1).values();
+    assertIterableEquals(List.of("b"), values);
+    Iterator<String> again = values.iterator();
+    assertEquals("b", again.next());
+    assertThrows(NoSuchElementException.class, again::next);
+    assertFalse(again.hasNext());
+    assertIterableEquals(map, map.after(null));
+  }
+
   private static void assertSameEntries(
       Version version, SplittableRandom random, int range, String seed) {
     OrderedMap<Integer, String> map = version.map();
     TreeMap<Integer, String> expected = version.expected();
     assertEquals(expected.size(), map.size(), seed);
     List<Map.Entry<Integer, String>> walked = new ArrayList<>();
-    MapCursor<Integer, String> cursor = map.cursor();
-    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+    for (var entry : map) {
       walked.add(Map.entry(entry.key(), entry.value()));
     }
-    assertNull(cursor.next(), "the cursor stays at its end");
+    assertIterableEquals(expected.keySet(), map.keys(), seed);
+    assertIterableEquals(expected.values(), map.values(), seed);
     assertEquals(List.copyOf(expected.entrySet()), walked, seed);
     assertEquals(expected.isEmpty() ? null : expected.firstKey(), map.firstKey(), seed);
     assertEquals(expected.values().stream().findFirst().orElse(null), map.firstValue(), seed);
@@ -132,7 +148,8 @@ class OrderedMapTest {
       int key = random.nextInt(-1, range + 3_000);
       assertEquals(expected.get(key), map.get(key), seed);
       assertEquals(expected.headMap(key).size(), map.rank(key), seed);
-      assertEquals(expected.ceilingKey(key), map.cursor(key).nextKey(), seed);
+      assertEquals(expected.ceilingKey(key), map.startingAt(key).firstKey(), seed);
+      assertEquals(expected.higherKey(key), map.after(key).firstKey(), seed);
     }
     assertSameDigest(expected, map, seed);
   }

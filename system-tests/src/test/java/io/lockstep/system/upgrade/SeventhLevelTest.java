@@ -26,7 +26,6 @@ import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.command.TreeWrite;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.lock.DeadlockSearch;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.bytes.Bytes;
@@ -94,8 +93,7 @@ class SeventhLevelTest {
       for (int i = 0; i < 10; i++) {
         pair.applyRandom(request -> request.with(randomRun()));
       }
-      MapCursor<JobName, Job> jobs = pair.view().jobs().jobs().cursor();
-      for (Job job = jobs.nextValue(); job != null; job = jobs.nextValue()) {
+      for (Job job : pair.view().jobs().jobs().values()) {
         job.runs().forEach(run -> results.add(run.result().kind()));
         refused |= job.runs().stream().anyMatch(run -> run.refused() > 0);
         if (random.nextInt(100) == 0) {
