@@ -1,7 +1,7 @@
 package io.lockstep.http;
 
-import io.lockstep.frontend.batch.Batch;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.batch.Batch;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

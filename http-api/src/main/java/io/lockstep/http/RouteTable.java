@@ -9,29 +9,21 @@ import static io.lockstep.frontend.resource.PathRules.Option.PUBLIC;
 import static io.lockstep.frontend.resource.PathRules.Option.SEPARATE_VERBS;
 import static io.lockstep.http.shards.ShardsResource.withBody;
 
-import io.lockstep.frontend.auth.NetworkExposure;
 import io.lockstep.frontend.backup.Backups;
-import io.lockstep.frontend.batch.Batch;
-import io.lockstep.frontend.dispatch.PortProtocol;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.resource.AcceptHeader;
 import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.frontend.resource.PathRules;
-import io.lockstep.frontend.resource.ProblemsResource;
 import io.lockstep.frontend.resource.Reads;
-import io.lockstep.frontend.resource.RequestsResource;
 import io.lockstep.frontend.resource.Router;
 import io.lockstep.frontend.resource.UnsupportedHeaders;
 import io.lockstep.frontend.server.AccessControl;
 import io.lockstep.frontend.server.ClusterDirectory;
 import io.lockstep.frontend.server.Exchange;
-import io.lockstep.frontend.server.HttpLoop;
-import io.lockstep.frontend.watch.HttpWatchLoop;
-import io.lockstep.frontend.watch.MultiWatchResource;
 import io.lockstep.frontend.watch.WatchHub;
-import io.lockstep.frontend.watch.WatchResource;
+import io.lockstep.http.batch.Batch;
 import io.lockstep.http.cluster.BackupResource;
 import io.lockstep.http.cluster.BackupSchedulesResource;
 import io.lockstep.http.cluster.ClusterResource;
@@ -87,14 +79,16 @@ import io.lockstep.http.tree.ZnodeRevertResource;
 import io.lockstep.http.tree.ZnodesResource;
 import io.lockstep.http.users.AccessChanges;
 import io.lockstep.http.users.AuthResource;
+import io.lockstep.http.users.NetworkExposure;
 import io.lockstep.http.users.RolesResource;
 import io.lockstep.http.users.UsersResource;
+import io.lockstep.http.watches.MultiWatchResource;
+import io.lockstep.http.watches.WatchResource;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.service.Coordinator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -132,8 +126,6 @@ final class RouteTable {
       Diagnostics diagnostics,
       AccessControl accessControl,
       Backups backups,
-      PortProtocol.Routes protocolRoutes,
-      AtomicInteger watches,
       List<String> warnings) {}
 
   private final Shared shared;
@@ -145,29 +137,21 @@ final class RouteTable {
   private final WatchHub hub;
   private final Router router;
 
-  private RouteTable(Shared shared, HttpLoop loop) {
+  private RouteTable(Shared shared, Router router, Reads reads, WatchHub hub) {
     this.shared = shared;
+    this.router = router;
+    this.reads = reads;
+    this.hub = hub;
     coordinator = shared.coordinator();
     directory = shared.directory();
     mutations = new Mutations(coordinator);
-    reads = new Reads(coordinator);
     signer = new GrantSigner(coordinator, directory, shared.keys());
-    long progressMillis = loop.options().times().progressMillis();
-    hub = new WatchHub(new HttpWatchLoop(loop), progressMillis, coordinator, shared.watches());
-    router = new Router(new LeaderRedirect(coordinator, directory)::redirect);
-    Runnable published =
-        () -> {
-          if (coordinator.isLoading()) {
-            loop.loadBegun();
-          }
-        };
-    coordinator.onPublish(published);
-    loop.onClosing(() -> coordinator.removePublishListener(published));
   }
 
-  /** Creates the resources of one event loop, and their router. */
-  static Router newRouter(Shared shared, HttpLoop loop) {
-    RouteTable table = new RouteTable(shared, loop);
+  /** Creates the resources of one event loop, and adds their rows to {@code router}. */
+  static void addTo(Router router, Shared shared, Reads reads, WatchHub hub) {
+    router.redirectWith(new LeaderRedirect(shared.coordinator(), shared.directory())::redirect);
+    RouteTable table = new RouteTable(shared, router, reads, hub);
     table.addKeys();
     table.addBatch();
     table.addLeases();
@@ -183,8 +167,6 @@ final class RouteTable {
     table.addQuotas();
     table.addNodePages();
     table.addMisspelledPaths();
-    shared.protocolRoutes().addTo(table.router, loop, table.reads, table.hub);
-    return table.router;
   }
 
   private void addKeys() {

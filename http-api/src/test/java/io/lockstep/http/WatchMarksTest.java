@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.port.HttpService;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -34,7 +35,7 @@ class WatchMarksTest {
 
   @Test
   void intervalIsLessThanFiveSeconds() {
-    long interval = HttpOptions.Times.DEFAULT.progressMillis() + HttpServerVerticle.SWEEP_MILLIS;
+    long interval = HttpOptions.Times.DEFAULT.progressMillis() + HttpService.SWEEP_MILLIS;
     assertTrue(interval <= 4_500, () -> interval + " ms, plus the delays of a busy node");
   }
 

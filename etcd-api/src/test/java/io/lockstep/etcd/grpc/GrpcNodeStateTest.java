@@ -21,8 +21,8 @@ import io.lockstep.etcd.proto.RangeRequest;
 import io.lockstep.etcd.proto.WatchCreateRequest;
 import io.lockstep.etcd.proto.WatchRequest;
 import io.lockstep.etcd.proto.WatchResponse;
+import io.lockstep.frontend.port.StartingService;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.StartingService;
 import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.GrpcClient.Call;
 import io.lockstep.http.fixture.GrpcClient.Status;
@@ -127,7 +127,7 @@ class GrpcNodeStateTest {
               vertx,
               options,
               HttpTestNode.newGate(),
-              TestProtocols.AVAILABLE,
+              TestProtocols.PATHS,
               new NodeId("n1"),
               () -> "waits for n2")
           .await();

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.lockstep.frontend.port.StartingService;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.StartingService;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -186,7 +186,7 @@ class UnknownUsersTest {
             vertx,
             options,
             HttpTestNode.newGate(),
-            TestProtocols.AVAILABLE,
+            TestProtocols.PATHS,
             new NodeId("n1"),
             () -> WAITING)
         .await();

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.lockstep.http.StartingService;
+import io.lockstep.frontend.port.StartingService;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -349,7 +349,7 @@ class ClientTlsTest {
                 VERTX,
                 options,
                 HttpTestNode.newGate(),
-                TestProtocols.AVAILABLE,
+                TestProtocols.PATHS,
                 new NodeId("n1"),
                 () -> "waits for n2")
             .toCompletionStage()

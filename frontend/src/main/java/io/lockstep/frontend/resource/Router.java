@@ -28,14 +28,14 @@ public final class Router {
 
   private record Protocol(Predicate<Exchange> accepts, Consumer<Exchange> handler) {}
 
-  private final Predicate<Exchange> redirect;
   private final Map<String, PathOperations> exact = new HashMap<>();
   private final Map<String, PathOperations> prefixes = new LinkedHashMap<>();
   private final List<Protocol> protocols = new ArrayList<>();
   private final List<String> rows = new ArrayList<>();
+  private Predicate<Exchange> redirect = _ -> false;
 
   /** {@code redirect} may send a client to the leader, and returns whether it has done so. */
-  public Router(Predicate<Exchange> redirect) {
+  public void redirectWith(Predicate<Exchange> redirect) {
     this.redirect = redirect;
   }
 

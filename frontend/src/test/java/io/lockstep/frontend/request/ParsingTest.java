@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.raft.bytes.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Targets, parameters, durations, conditions and idempotency keys. */
+/** Targets, parameters, durations, guards and idempotency keys. */
 class ParsingTest {
   private static void assertRejected(ProblemCode code, Executable parsing) {
     ProblemException rejected = assertThrows(ProblemException.class, parsing);
@@ -200,43 +199,6 @@ class ParsingTest {
   @Test
   void durationOutOfRangeIsRefused() {
     assertRejected(ProblemCode.DURATION_OUT_OF_RANGE, () -> Durations.millis("d", "3s", 0, 2_999));
-  }
-
-  private static KeyCondition condition(String ifMatch, String ifNoneMatch, String query) {
-    return Conditions.of(ifMatch, ifNoneMatch, Query.parse(query));
-  }
-
-  @Test
-  void conditionsComeFromHeadersOrTheQuery() {
-    assertEquals(new KeyCondition.Always(), condition(null, null, null));
-    assertEquals(new KeyCondition.RevisionIs(41), condition("\"41\"", null, null));
-    assertEquals(new KeyCondition.Present(), condition("*", null, null));
-    assertEquals(new KeyCondition.Absent(), condition(null, " * ", null));
-    assertEquals(new KeyCondition.RevisionIs(7), condition(null, null, "if_revision=7"));
-    assertEquals(new KeyCondition.Absent(), condition(null, null, "if_revision=0"));
-    assertRejected(ProblemCode.BAD_HEADER, () -> condition("\"41\"", null, "if_revision=41"));
-    assertRejected(ProblemCode.BAD_HEADER, () -> condition("\"41\"", null, "if_revision=0"));
-  }
-
-  @Test
-  void writeUsesTheLatestStrongTagOfAList() {
-    String several = "\"7\" ,, \"41\", W/\"50\",\"a,b\"";
-    assertEquals(new KeyCondition.RevisionIs(41), condition(several, null, null));
-    assertEquals(new KeyCondition.RevisionIs(0), condition("W/\"41\", \"abc\"", null, null));
-    String[] malformed = {"", ",", "41", "\"41", "\"4\" \"5\"", "w/\"41\"", "*, \"41\""};
-    for (String bad : malformed) {
-      assertRejected(ProblemCode.BAD_HEADER, () -> condition(bad, null, null));
-    }
-  }
-
-  @Test
-  void weakTagsMatchOnlyInIfNoneMatch() {
-    assertTrue(Conditions.matchesIfNoneMatch("\"1\", W/\"41\"", 41));
-    assertTrue(Conditions.matchesIfNoneMatch("*", 41));
-    assertFalse(Conditions.matchesIfNoneMatch("\"1\", \"4\"", 41));
-    assertFalse(Conditions.matchesIfNoneMatch("\"1,\"41\"", 41));
-    assertTrue(Conditions.matchesIfMatch("\"1\", \"41\"", 41));
-    assertFalse(Conditions.matchesIfMatch("\"1\", W/\"41\"", 41));
   }
 
   private static List<LockGuard> ifLock(List<String> values) {

@@ -1,6 +1,5 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.frontend.auth.NetworkExposure;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
@@ -10,6 +9,7 @@ import io.lockstep.frontend.resource.AcceptHeader;
 import io.lockstep.frontend.server.ClusterDirectory;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.server.PlainPorts;
+import io.lockstep.http.users.NetworkExposure;
 import io.lockstep.kv.KvMetrics;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;

@@ -1,9 +1,9 @@
 package io.lockstep.http.cluster;
 
 import io.lockstep.frontend.request.Query;
-import io.lockstep.frontend.request.TimeParameters;
 import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.resource.TimeParameters;
 import io.lockstep.kv.command.Command;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;

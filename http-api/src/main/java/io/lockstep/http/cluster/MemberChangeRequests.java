@@ -1,6 +1,5 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.frontend.request.MembershipProblems;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.Problems;

@@ -1,14 +1,13 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.frontend.request.Conditions;
 import io.lockstep.frontend.request.GuardHeaders;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Query;
 import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.Mutations;
-import io.lockstep.frontend.resource.TimeToLive;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;

@@ -1,6 +1,5 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.frontend.request.Conditions;
 import io.lockstep.frontend.request.GuardHeaders;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;

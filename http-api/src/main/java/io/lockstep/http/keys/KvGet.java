@@ -1,6 +1,5 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.frontend.request.Conditions;
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.HeaderNames;
 import io.lockstep.frontend.request.JsonWriter;
@@ -13,8 +12,8 @@ import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.Reads;
 import io.lockstep.frontend.server.BatchCalls;
 import io.lockstep.frontend.server.Exchange;
-import io.lockstep.frontend.watch.PollQuery;
 import io.lockstep.frontend.watch.WatchHub;
+import io.lockstep.http.resource.PollQuery;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;

@@ -1,6 +1,5 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.frontend.request.Conditions;
 import io.lockstep.frontend.request.GuardHeaders;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.KeyFields;
@@ -12,8 +11,8 @@ import io.lockstep.frontend.resource.AcceptHeader;
 import io.lockstep.frontend.resource.Keys;
 import io.lockstep.frontend.resource.LeaseFields;
 import io.lockstep.frontend.resource.Mutations;
-import io.lockstep.frontend.resource.TimeToLive;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.FieldCodec;

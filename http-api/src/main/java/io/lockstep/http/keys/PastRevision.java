@@ -4,9 +4,9 @@ import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.request.Query;
-import io.lockstep.frontend.request.TimeParameters;
 import io.lockstep.frontend.request.Times;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.resource.TimeParameters;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRange;
 

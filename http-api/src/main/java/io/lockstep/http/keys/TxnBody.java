@@ -7,7 +7,7 @@ import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.resource.Keys;
-import io.lockstep.frontend.resource.TimeToLive;
+import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.KeyRange;

@@ -1,8 +1,8 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.frontend.request.Query;
-import io.lockstep.frontend.resource.VisibleNames;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.resource.VisibleNames;
 import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.lock.Lock;

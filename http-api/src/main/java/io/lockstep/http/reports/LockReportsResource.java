@@ -2,9 +2,9 @@ package io.lockstep.http.reports;
 
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.Query;
-import io.lockstep.frontend.request.TimeParameters;
 import io.lockstep.frontend.resource.Reads;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.resource.TimeParameters;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.service.Coordinator;

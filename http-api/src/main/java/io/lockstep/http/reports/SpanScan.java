@@ -2,8 +2,8 @@ package io.lockstep.http.reports;
 
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Times;
-import io.lockstep.frontend.resource.VisibleNames;
 import io.lockstep.frontend.server.Exchange;
+import io.lockstep.http.resource.VisibleNames;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.lock.Grant;

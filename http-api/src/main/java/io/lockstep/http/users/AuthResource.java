@@ -1,6 +1,5 @@
 package io.lockstep.http.users;
 
-import io.lockstep.frontend.auth.NetworkExposure;
 import io.lockstep.frontend.auth.RefusedRequests;
 import io.lockstep.frontend.request.AccessProblems;
 import io.lockstep.frontend.request.Consistency;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.lockstep.http.StartingService;
+import io.lockstep.frontend.port.StartingService;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -99,7 +99,7 @@ class ClusterCheckTest {
       HttpOptions options = HttpOptions.listen("127.0.0.1", port);
       NodeId id = new NodeId("n1");
       StartingService.listen(
-              vertx, options, HttpTestNode.newGate(), TestProtocols.AVAILABLE, id, () -> "replays")
+              vertx, options, HttpTestNode.newGate(), TestProtocols.PATHS, id, () -> "replays")
           .await();
 
       Response response = new RawHttpClient(port).get("/v1/watch/a?from=5&cluster=" + OTHER);

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.port.StartingService;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.StartingService;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -101,7 +101,7 @@ class HealthResourceTest {
               vertx,
               options,
               HttpTestNode.newGate(),
-              TestProtocols.AVAILABLE,
+              TestProtocols.PATHS,
               new NodeId("n1"),
               () -> "waits for n2")
           .await();

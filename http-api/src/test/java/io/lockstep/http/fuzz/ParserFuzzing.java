@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.frontend.auth.BearerToken;
 import io.lockstep.frontend.request.Base64Text;
-import io.lockstep.frontend.request.Conditions;
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.Durations;
 import io.lockstep.frontend.request.GuardHeaders;
@@ -20,6 +19,7 @@ import io.lockstep.frontend.request.Sizes;
 import io.lockstep.frontend.request.Target;
 import io.lockstep.frontend.request.TraceParent;
 import io.lockstep.frontend.resource.AcceptHeader;
+import io.lockstep.http.keys.Conditions;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.LockGuard;

@@ -1,12 +1,16 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.etcd.port.EtcdPaths;
 import io.lockstep.etcd.port.EtcdProtocol;
 import io.lockstep.frontend.accept.AcceptGate;
 import io.lockstep.frontend.auth.RemovedMembers;
+import io.lockstep.frontend.dispatch.ProtocolPaths;
+import io.lockstep.frontend.port.HttpService;
+import io.lockstep.frontend.port.StartingService;
 import io.lockstep.frontend.server.AccessOptions;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.HttpService;
-import io.lockstep.http.StartingService;
+import io.lockstep.http.HttpPaths;
+import io.lockstep.http.HttpProtocol;
 import io.lockstep.http.locks.KeyRing;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
@@ -29,6 +33,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,9 +77,9 @@ final class ClientPort {
     OpenFileLimit files = OpenFileLimit.ofProcess();
     int connections = files.connectionsMax(config.clients().connectionsMax());
     this.gate = new AcceptGate(files.socketsMax(), connections, options.loops(), clock::nanoTime);
+    List<ProtocolPaths> paths = List.of(new HttpPaths(), new EtcdPaths());
     this.starting =
-        awaitPort(
-            StartingService.listen(vertx, options, gate, new EtcdProtocol(), config.id(), waiting));
+        awaitPort(StartingService.listen(vertx, options, gate, paths, config.id(), waiting));
   }
 
   /**
@@ -119,12 +124,11 @@ final class ClientPort {
             gate,
             coordinator,
             members,
-            keys,
-            metrics,
-            ProcessDiagnostics.of(config),
             metrics,
             access(checks),
-            new EtcdProtocol());
+            List.of(
+                new HttpProtocol(keys, metrics, ProcessDiagnostics.of(config)),
+                new EtcdProtocol()));
     if (audit != null) {
       coordinator.reports().reportAudit(audit::health);
     }

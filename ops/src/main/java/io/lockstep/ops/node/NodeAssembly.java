@@ -1,7 +1,7 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.frontend.port.HttpService;
 import io.lockstep.frontend.server.JvmHeap;
-import io.lockstep.http.HttpService;
 import io.lockstep.kv.KvStateMachine;
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.AppliedResult;

@@ -1,6 +1,6 @@
 package io.lockstep.ops.node;
 
-import io.lockstep.http.HttpService;
+import io.lockstep.frontend.port.HttpService;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.node.NodeClock;

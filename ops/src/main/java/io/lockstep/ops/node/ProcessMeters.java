@@ -1,7 +1,7 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.frontend.port.HttpService;
 import io.lockstep.frontend.tls.HandshakeCounts;
-import io.lockstep.http.HttpService;
 import io.lockstep.ops.metrics.NodeMetrics;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;

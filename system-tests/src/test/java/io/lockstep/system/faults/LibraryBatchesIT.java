@@ -25,7 +25,7 @@ class LibraryBatchesIT {
 
   private static final PlantedBug SWAPPED_RESULTS =
       new PlantedBug(
-          Path.of("../frontend/src/main/java/io/lockstep/frontend/batch/CallChannel.java"),
+          Path.of("../http-api/src/main/java/io/lockstep/http/batch/CallChannel.java"),
           "field(\"index\", index)",
           "field(\"index\", index < 2 ? 1 - index : index)");
 
