@@ -17,6 +17,7 @@ import io.lockstep.kv.command.DueTime;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.QuotaLimit;
+import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.RunInfo;
@@ -25,6 +26,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.SubmissionResult;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Submits the commands of requests, and writes their results as responses. */
@@ -66,17 +68,35 @@ public final class Mutations {
       @Nullable RequestKey key,
       @Nullable DueTime due,
       Rendering rendering) {
+    whenAllowed(
+        exchange,
+        command,
+        key,
+        due,
+        request ->
+            coordinator.submit(
+                request,
+                exchange.deadlineNanos(0),
+                !exchange.namesTimeout(),
+                new Reply(exchange, conditionOf(command), rendering)));
+  }
+
+  /**
+   * Checks the client's permission and the cluster's level for {@code command}, and then passes its
+   * request to {@code submit}. A route calls this directly if its command can wait.
+   */
+  public static void whenAllowed(
+      Exchange exchange,
+      Command command,
+      @Nullable RequestKey key,
+      @Nullable DueTime due,
+      Consumer<Request> submit) {
     RunInfo run = RunHeaders.read(exchange).with(due);
     exchange
         .access()
         .whenAllowed(
             new AccessCheck.ForCommand(command, CommandTraits.of(command, run)),
-            () ->
-                coordinator.submit(
-                    exchange.identity().request(key, command).with(run),
-                    exchange.deadlineNanos(0),
-                    !exchange.namesTimeout(),
-                    new Reply(exchange, conditionOf(command), rendering)));
+            () -> submit.accept(exchange.identity().request(key, command).with(run)));
   }
 
   /** Writes the result of a command as the response. */

@@ -1,6 +1,5 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.Problem;
@@ -8,20 +7,19 @@ import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.resource.AnswerTask;
 import io.lockstep.frontend.resource.Keys;
+import io.lockstep.frontend.resource.Mutations;
 import io.lockstep.frontend.resource.RequestKeys;
-import io.lockstep.frontend.resource.RunHeaders;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.server.ReadTask;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockAcquire;
-import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.JobName;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
-import io.lockstep.kv.command.RunInfo;
 import io.lockstep.kv.job.Job;
 import io.lockstep.kv.job.Run;
 import io.lockstep.raft.bytes.Bytes;
@@ -123,28 +121,21 @@ final class LockAcquisition {
             coordinator.nonce(),
             waitMillis > 0,
             IntentHeaders.read(exchange));
-    exchange
-        .access()
-        .whenAllowed(
-            new AccessCheck.ForCommand(
-                command, CommandTraits.of(command, RunInfo.NONE.with(options.due()))),
-            () -> submit(exchange, command, key, path, options));
+    Mutations.whenAllowed(
+        exchange,
+        command,
+        key,
+        options.due(),
+        request -> submit(exchange, request, command, path, options));
   }
 
   private void submit(
-      Exchange exchange,
-      LockAcquire command,
-      @Nullable RequestKey key,
-      String path,
-      AcquireBody options) {
+      Exchange exchange, Request request, LockAcquire command, String path, AcquireBody options) {
     long deadline = exchange.deadlineNanos(options.request().waitMillis());
     Reply reply = new Reply(exchange, options, deadline, path);
     LockWait lockWait =
         coordinator.acquire(
-            exchange
-                .identity()
-                .request(key, command)
-                .with(RunHeaders.read(exchange).with(options.due())),
+            request,
             command,
             options.isDurable()
                 ? deadline - TimeUnit.MILLISECONDS.toNanos(options.request().waitMillis())
