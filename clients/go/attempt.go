@@ -11,7 +11,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
-	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -24,7 +23,7 @@ const (
 )
 
 var (
-	errForeign  = errors.New("not from Lockstep")
+	errForeign  = errors.New("but not from Lockstep")
 	errReplaced = errors.New("a restore or a recovery has replaced its cluster")
 	errTimedOut = errors.New("timed out")
 )
@@ -174,7 +173,6 @@ func (r *Response) refusal() error {
 		problem.Outcome == "" && !r.isFromNode() {
 		return fmt.Errorf("status %d, %w", r.Status, errForeign)
 	}
-	// The client manages the keys, so this advice means nothing to its user.
-	message := strings.Replace(cmp.Or(problem.Detail, problem.Title), "; a new attempt needs a new Idempotency-Key", "", 1)
+	message := cmp.Or(problem.Detail, problem.Title)
 	return &Error{Code: problem.Code, Outcome: cmp.Or(problem.Outcome, Unknown), Message: message, Status: r.Status, Problem: r.Body}
 }

@@ -191,3 +191,10 @@ func TestBodyWithAStringThatIsNotUTF8IsRefused(t *testing.T) {
 	wantEqual(t, requests.Load(), 0)
 	wantError(t, put("\ufffd and \\ufffd"), nil)
 }
+
+func TestRefusalShowsTheDetailWithoutTheAdviceForHTTP(t *testing.T) {
+	c := onMock(t, func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"code":"not-allowed","detail":"no","http_advice":"a header"}`, 422)
+	})
+	wantEqual(t, details(errorOf(c.Put(t.Context(), "key", nil))).Message, "no")
+}

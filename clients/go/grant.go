@@ -108,7 +108,9 @@ func (g *Grant) release(result string) error {
 		return nil
 	case !e.Is(ErrLost):
 		e.Outcome = Unknown
-		e.Message = fmt.Sprintf("the function has run, but the release of %s has failed: %s", a.subject(), e.Message)
+		if a.client.config.Run == nil { // lockstep-run speaks of its command instead.
+			e.Message = fmt.Sprintf("the function has run, but the release of %s has failed: %s", a.subject(), e.Message)
+		}
 		return e
 	case e.Outcome == Unknown && e.Code != "grant-lost" && !completes:
 		return nil // An attempt without a response has released it.

@@ -201,10 +201,7 @@ function readRefusal(status: number, headers: http.IncomingHttpHeaders, body: st
   if (status < 400 || typeof code !== "string" || !(outcome ?? headers["lockstep-node"])) {
     return new ForeignResponse(`status ${status}, not from Lockstep`);
   }
-  // The client manages the keys, so this advice means nothing to its user.
-  const advice = "; a new attempt needs a new Idempotency-Key";
-  const message = String(problem.detail ?? problem.title).replace(advice, "");
-  return new LockstepError(code, message, {
+  return new LockstepError(code, String(problem.detail ?? problem.title), {
     outcome: (outcome ?? "unknown") as Outcome,
     status,
     problem,

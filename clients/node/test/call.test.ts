@@ -134,3 +134,11 @@ test("a caller's deadline leaves a silent node, except in a long poll", async (t
     assert.equal((await client.request("GET", "/v1/name")).json(), node);
   }
 });
+
+test("a refusal shows the detail without the advice for HTTP", async (t) => {
+  const client = await mock(t, (_, response) => {
+    response.statusCode = 422;
+    response.end('{"code":"not-allowed","detail":"no","http_advice":"a header"}');
+  });
+  await assert.rejects(client.kv.put("a", ""), { message: "no" });
+});

@@ -127,6 +127,13 @@ class FailuresTest(TestCase):
                 next(watch)
             self.assertEqual(1, len(node.requests))
 
+    def test_refusal_shows_the_detail_without_the_advice_for_http(self):
+        problem = {"code": "not-allowed", "detail": "no", "http_advice": "a header"}
+        node = ScriptedNode(self, (422, problem))
+        with self.assertRaises(lockstep.LockstepError) as raised:
+            self.connect([node.url]).kv.put("a", "")
+        self.assertEqual("no", raised.exception.message)
+
     def test_forbidden_names_the_permission(self):
         needs = {"on": "lock", "may": "write", "name": "a\nb"}
         node = ScriptedNode(self, (403, {"code": "forbidden", "detail": "see", "needs": needs}))

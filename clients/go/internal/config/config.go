@@ -34,8 +34,12 @@ type Config struct {
 	Logger       *slog.Logger
 	Now          clock.Clock
 	LookUp       func(ctx context.Context, host string) ([]string, error)
+	Names        Names
 	Run          *Run // is nil except in lockstep-run
 }
+
+// Names has what error messages call the settings. The library and lockstep-run have different options.
+type Names struct{ Endpoints, Certificates, Token, TokenFile string }
 
 // Run has what the program lockstep-run needs beyond the public API, for the one grant of its client.
 type Run struct {
@@ -61,6 +65,12 @@ func FromEnvironment() Config {
 		Logger:       slog.Default(),
 		Now:          clock.System(),
 		LookUp:       net.DefaultResolver.LookupHost,
+		Names: Names{
+			Endpoints:    "WithEndpoints or LOCKSTEP_ENDPOINTS",
+			Certificates: "WithCertificates or LOCKSTEP_CERTS",
+			Token:        "WithToken or LOCKSTEP_AUTH_TOKEN",
+			TokenFile:    "WithTokenFile or LOCKSTEP_AUTH_TOKEN_FILE",
+		},
 	}
 }
 
@@ -82,12 +92,12 @@ func (c Config) Validate() ([]*url.URL, error) {
 		}
 		u, err := c.parseEndpoint(text)
 		if err != nil {
-			return nil, fmt.Errorf("WithEndpoints or LOCKSTEP_ENDPOINTS: %w", err)
+			return nil, fmt.Errorf("%s: %w", c.Names.Endpoints, err)
 		}
 		urls = append(urls, u)
 	}
 	if urls == nil {
-		return nil, errors.New("WithEndpoints or LOCKSTEP_ENDPOINTS is empty: give at least one URL")
+		return nil, fmt.Errorf("%s is empty: give at least one URL", c.Names.Endpoints)
 	}
 	return urls, nil
 }

@@ -21,6 +21,7 @@ var tokenPattern = regexp.MustCompile(`^[!-~]+$`)
 
 // Credentials has the last valid token and certificates.
 type Credentials struct {
+	names             Names
 	tokenFile, folder string
 	token             atomic.Pointer[string]
 	tls               atomic.Pointer[tls.Config]
@@ -33,12 +34,12 @@ type Credentials struct {
 
 // Credentials reads the files for the first time.
 func (c Config) Credentials() (*Credentials, error) {
-	s := &Credentials{folder: absolute(c.Certificates), readAt: c.Now()}
+	s := &Credentials{names: c.Names, folder: absolute(c.Certificates), readAt: c.Now()}
 	token := trim(c.Token)
 	if c.Token == "" {
 		s.tokenFile = absolute(c.TokenFile)
 	} else if !tokenPattern.MatchString(token) {
-		return nil, errors.New("WithToken or LOCKSTEP_AUTH_TOKEN is not one word of ASCII: give only the token")
+		return nil, fmt.Errorf("%s is not one word of ASCII: give only the auth token", c.Names.Token)
 	}
 	s.token.Store(&token)
 	s.tls.Store(&tls.Config{ClientSessionCache: tls.NewLRUClientSessionCache(0)})
@@ -98,10 +99,10 @@ func (s *Credentials) Refresh(now, maxAge time.Duration) (bool, error) {
 func (s *Credentials) read() error {
 	var errs []error
 	if err := s.readToken(); err != nil {
-		errs = append(errs, fmt.Errorf("WithTokenFile or LOCKSTEP_AUTH_TOKEN_FILE: %w: give a file with only the token", err))
+		errs = append(errs, fmt.Errorf("%s: %w: give a file with only the auth token", s.names.TokenFile, err))
 	}
 	if err := s.readFolder(); err != nil {
-		errs = append(errs, fmt.Errorf("WithCertificates or LOCKSTEP_CERTS: %w: give the folder that 'lockstep certs user' wrote", err))
+		errs = append(errs, fmt.Errorf("%s: %w: give the folder that 'lockstep certs user' wrote", s.names.Certificates, err))
 	}
 	return errors.Join(errs...)
 }

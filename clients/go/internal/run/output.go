@@ -134,7 +134,7 @@ func showProgress(message string) (erase func()) {
 }
 
 var remedies = map[string]string{
-	"unauthenticated":       "Give a token with --auth-token-file or LOCKSTEP_AUTH_TOKEN",
+	"unauthenticated":       "Give an auth token with --auth-token-file or LOCKSTEP_AUTH_TOKEN",
 	"certificate-required":  "Give the folder of 'lockstep certs user' with --certs",
 	"https-required":        "Begin the endpoints with https://, and give --certs",
 	"forbidden":             "An administrator can add the permission with 'lockstep role put'",
@@ -156,9 +156,11 @@ func exitOf(err error) (e exit) {
 	} else if !errors.As(err, &failure) {
 		return exit{refused, err.Error()}
 	}
-	line := causeOf(failure)
+	var problem problemFields
+	_ = json.Unmarshal(failure.Problem, &problem) // A failure without a response has no fields.
+	line := describe(failure, problem)
 	// The refusal of a cluster without users ends with the command to run.
-	if remedy := remedies[failure.Code]; remedy != "" && !strings.Contains(line, "on the node's machine: lockstep ") {
+	if remedy := remedies[failure.Code]; remedy != "" && problem.Cause != "no-users" {
 		line += ". " + remedy
 	}
 	if failure.Outcome == lockstep.Unknown {
@@ -176,11 +178,14 @@ func exitOf(err error) (e exit) {
 	return exit{cmp.Or(byCode[failure.Code], byStatus[failure.Status], refused), line + " (" + failure.Code + ")"}
 }
 
-// causeOf rewrites the messages that address users of curl or of the library.
-func causeOf(failure *lockstep.Error) string {
-	var problem struct{ Needs map[string]any }
-	_ = json.Unmarshal(failure.Problem, &problem) // Most failures lack the field.
-	message := regexp.MustCompile(`^the function has run, .* has failed: |\.$`).ReplaceAllString(failure.Message, "")
+// problemFields has the fields of an error response that decide what lockstep-run prints.
+type problemFields struct {
+	Cause string
+	Needs map[string]any
+}
+
+// describe says what is wrong, in the words of the command line.
+func describe(failure *lockstep.Error, problem problemFields) string {
 	switch needs := problem.Needs; {
 	case failure.Code == "forbidden" && needs != nil:
 		var names []string
@@ -192,11 +197,6 @@ func causeOf(failure *lockstep.Error) string {
 		return fmt.Sprintf("your user lacks the permission %v:%v (%s)", needs["on"], needs["may"], cmp.Or(strings.Join(names, " "), "all names"))
 	case failure.Code == "https-required":
 		return "the node uses TLS"
-	case failure.Status == 401:
-		message, _, _ = strings.Cut(message, ": curl ")
-	case failure.Status == 0:
-		return strings.NewReplacer("no node could serve the call", "No node responded",
-			", not from", ", but not from", ": check the endpoints", ". Check the endpoints").Replace(message)
 	}
-	return message
+	return failure.Message
 }

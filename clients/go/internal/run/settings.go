@@ -17,6 +17,13 @@ import (
 
 func variable(name string) string { return strings.TrimSpace(os.Getenv(name)) }
 
+var optionNames = config.Names{
+	Endpoints:    "--endpoints or LOCKSTEP_ENDPOINTS",
+	Certificates: "--certs or LOCKSTEP_CERTS",
+	Token:        "LOCKSTEP_AUTH_TOKEN",
+	TokenFile:    "--auth-token-file or LOCKSTEP_AUTH_TOKEN_FILE",
+}
+
 // connect creates the client. An option has priority over its variable, and the variable over the file.
 func connect(c *call, owner string, extras *config.Run, timeoutMax time.Duration) (*lockstep.Client, error) {
 	file, err := findSettings(cmp.Or(c.values["--client-config"], variable("LOCKSTEP_CLIENT_CONFIG")))
@@ -30,7 +37,7 @@ func connect(c *call, owner string, extras *config.Run, timeoutMax time.Duration
 		return nil, usage("timeout in %s: %v", file.path, err)
 	}
 	client, err := lockstep.New(lockstep.WithOwner(owner), lockstep.WithLogger(nil), func(s *config.Config) {
-		s.Run, s.Timeout = extras, min(timeout, timeoutMax)
+		s.Run, s.Timeout, s.Names = extras, min(timeout, timeoutMax), optionNames
 		s.Endpoints = cmp.Or(variable("LOCKSTEP_ENDPOINTS"), file.values["endpoints"], s.Endpoints)
 		if c.has("--endpoints") {
 			s.Endpoints = c.values["--endpoints"] // An empty value must not select another cluster.
@@ -46,8 +53,7 @@ func connect(c *call, owner string, extras *config.Run, timeoutMax time.Duration
 		}
 	})
 	if err != nil {
-		return nil, usage("%s", strings.NewReplacer("lockstep: ", "", "WithEndpoints", "--endpoints", "WithCertificates", "--certs",
-			"WithTokenFile", "--auth-token-file", "WithToken or ", "").Replace(err.Error()))
+		return nil, usage("%v", errors.Unwrap(err)) // Only the wrapper names the library.
 	}
 	if c.has("--socket") {
 		return client, checkSocket(extras.Socket)

@@ -17,6 +17,4 @@ def describe(problem: Json) -> str:
         )
         permission = f"{needs.get('may')} on {needs.get('on')}{names}"
         return f"your user lacks the permission {permission}: ask an administrator to grant it"
-    message = str(problem.get("detail", problem.get("title", problem["code"])))
-    # The client manages the keys, so this advice means nothing to its user.
-    return message.replace("; a new attempt needs a new Idempotency-Key", "")
+    return str(problem.get("detail", problem.get("title", problem["code"])))

@@ -1,11 +1,10 @@
 package io.lockstep.etcd;
 
-import io.lockstep.frontend.auth.FirstUserAdvice;
 import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCause;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.Problems;
 import io.lockstep.frontend.request.QuotaProblems;
-import io.lockstep.frontend.request.RecoveryProblem;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.service.RequestRefusal;
 
@@ -151,7 +150,7 @@ public record EtcdError(int code, String message, int status) {
     boolean lacksUser =
         problem.code() == ProblemCode.UNAUTHENTICATED
             && !hasToken
-            && !FirstUserAdvice.isIn(problem);
+            && problem.cause() != ProblemCause.NO_USERS;
     return lacksUser
         ? new EtcdError(INVALID_ARGUMENT, "etcdserver: user name is empty", 401)
         : of(problem);
@@ -159,7 +158,7 @@ public record EtcdError(int code, String message, int status) {
 
   /** The error for a problem that the HTTP server found. */
   public static EtcdError of(Problem problem) {
-    if (FirstUserAdvice.isIn(problem)) {
+    if (problem.cause() == ProblemCause.NO_USERS) {
       int code = problem.code() == ProblemCode.FORBIDDEN ? FORBIDDEN.code() : UNAUTHENTICATED;
       return new EtcdError(code, "etcdserver: " + problem.detail());
     }
@@ -187,7 +186,7 @@ public record EtcdError(int code, String message, int status) {
   }
 
   private static EtcdError unlessRecovering(Problem problem, RequestRefusal usual) {
-    return RecoveryProblem.matches(problem)
+    return problem.cause() == ProblemCause.NODE_NOT_READY
         ? new EtcdError(UNAVAILABLE, "etcdserver: " + problem.detail())
         : of(usual);
   }

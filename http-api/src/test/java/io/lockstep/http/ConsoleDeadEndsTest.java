@@ -191,7 +191,7 @@ class ConsoleDeadEndsTest extends ConsoleTestBase {
     page.fill("textarea", "new");
     client.setAcl("/guarded", TreeWriter.ONLY_ANN);
     page.click("Save");
-    page.awaitText("dialog .problem", "forbids the change: enter digest credentials, or ask");
+    page.awaitText("dialog .problem", "forbids the change: give digest credentials, or ask");
   }
 
   @Test

@@ -144,7 +144,9 @@ class ClientTlsTest {
   @Test
   void clientWithoutCertificateGetsInstructions() throws Exception {
     RawHttpClient http = node.clientWithoutCertificate();
-    assertTrue(refused(http).contains("curl --cacert ca.crt --cert tls.crt --key tls.key"));
+    assertTrue(refused(http).contains("lockstep certs user NAME"));
+    String advice = http.get("/v1/kv/a").json().get("http_advice").asText();
+    assertTrue(advice.contains("curl --cacert ca.crt --cert tls.crt --key tls.key"), advice);
     assertEquals(200, http.get("/livez").status());
     assertEquals(200, http.get("/readyz").status());
     assertEquals(401, http.get("/livez/").status());

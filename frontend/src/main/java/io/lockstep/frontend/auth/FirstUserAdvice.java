@@ -1,6 +1,5 @@
 package io.lockstep.frontend.auth;
 
-import io.lockstep.frontend.request.Problem;
 import io.lockstep.kv.KvView;
 import io.lockstep.raft.os.LoopbackTrust;
 import java.nio.file.Path;
@@ -16,11 +15,6 @@ public final class FirstUserAdvice {
   private static final Pattern PLAIN_WORD = Pattern.compile("[\\w@%+=:,./-]+");
 
   private volatile String socket = "DATA/admin.sock";
-
-  /** Whether the detail of a refusal is this advice. */
-  public static boolean isIn(Problem problem) {
-    return problem.detail().startsWith(BEGINNING);
-  }
 
   /** Sets the path of the node's socket for administrators. */
   public void setSocket(Path path) {
@@ -50,9 +44,9 @@ public final class FirstUserAdvice {
         + ", and trusts a client without credentials at most at a loopback port, without a proxy."
         + " Even there, "
         + LoopbackTrust.rule()
-        + ". On a shared network, create a user and a token (docs/how-to/control-access.md). To let"
-        + " everybody who reaches this port do everything, run this on the node's machine: lockstep"
-        + " auth mode off --socket "
+        + ". On a shared network, create a user and an auth token (docs/how-to/control-access.md)."
+        + " To let everybody who reaches this port do everything, run this on the node's machine:"
+        + " lockstep auth mode off --socket "
         + socket;
   }
 

@@ -50,18 +50,19 @@ public final class CertificateCheck {
   /** Returns the error for a request that is not admitted, and adds its header to the response. */
   ProblemException refusal(Exchange exchange) {
     exchange.with(HttpHeaderNames.WWW_AUTHENTICATE, CHALLENGE);
-    return new ProblemException(
-        Problem.of(ProblemCode.CERTIFICATE_REQUIRED, detail(exchange, exchange.client())));
+    return new ProblemException(problem(exchange, exchange.client()));
   }
 
-  private static String detail(Exchange exchange, ClientIdentity client) {
+  private static Problem problem(Exchange exchange, ClientIdentity client) {
     if (client instanceof ClientIdentity.Refused refused) {
       HttpLoop loop = exchange.loop();
       loop.log().client(exchange.address(), "was refused: " + refused.reason(), loop.sweptNanos());
-      return refused.reason();
+      return Problem.of(ProblemCode.CERTIFICATE_REQUIRED, refused.reason());
     }
-    return "this node needs a client certificate of its cluster: curl --cacert ca.crt --cert"
-        + " tls.crt --key tls.key https://... Create one: lockstep certs user NAME --ca CA"
-        + " --out DIR";
+    return Problem.of(
+            ProblemCode.CERTIFICATE_REQUIRED,
+            "this node needs a client certificate of its cluster: create one with 'lockstep certs"
+                + " user NAME --ca CA --out DIR'")
+        .withHttpAdvice("send it with curl --cacert ca.crt --cert tls.crt --key tls.key");
   }
 }

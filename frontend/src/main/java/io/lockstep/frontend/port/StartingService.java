@@ -7,6 +7,7 @@ import io.lockstep.frontend.dispatch.ProtocolPaths;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
+import io.lockstep.frontend.request.Problems;
 import io.lockstep.frontend.resource.PathRules;
 import io.lockstep.frontend.resource.Router;
 import io.lockstep.frontend.server.ErrorFormat;
@@ -181,7 +182,9 @@ public final class StartingService {
       }
       exchange.closeAfterAnswer();
       exchange.problem(
-          Problem.of(ProblemCode.NO_LEADER, node + " is starting: it " + waiting.get())
+          Problem.of(
+                  ProblemCode.NO_LEADER,
+                  node + " is starting: it " + waiting.get() + Problems.IF_NO_MAJORITY)
               .retryAfter(RETRY_MILLIS));
     }
   }

@@ -11,6 +11,8 @@ import io.lockstep.raft.bytes.Bytes;
 
 /** The error responses for missing permissions, and for changes of users and roles. */
 public final class AccessProblems {
+  private static final int QUOTED_BYTES_MAX = 100;
+
   private AccessProblems() {}
 
   static Problem of(Failure.OfAccess failure) {
@@ -19,8 +21,11 @@ public final class AccessProblems {
       case Failure.LevelTooLow(int needed) ->
           Problem.of(
                   ProblemCode.LEVEL_TOO_LOW,
-                  "this request needs a higher cluster level: raise it with POST"
-                      + " /v1/cluster:upgrade; older versions cannot run in the cluster afterwards")
+                  "this request needs level "
+                      + needed
+                      + " of the cluster: an administrator must raise the level. Older versions"
+                      + " cannot run in the cluster afterwards")
+              .withHttpAdvice("POST /v1/cluster:upgrade raises the level")
               .with("needed", needed);
       case Failure.AccessHasChanged _ ->
           Problem.of(
@@ -29,10 +34,9 @@ public final class AccessProblems {
               .retryAfter(Problems.jittered());
       case Failure.AccessNameNotFound(String name) ->
           Problem.of(
-              ProblemCode.NAME_NOT_FOUND,
-              "there is no user, role or token '"
-                  + name
-                  + "': check the name in GET /v1/users or GET /v1/roles");
+                  ProblemCode.NAME_NOT_FOUND,
+                  "there is no user, role or auth token '" + name + "': check the name")
+              .withHttpAdvice("GET /v1/users and GET /v1/roles list the names");
       case Failure.ReservedName(String name) ->
           Problem.of(
               ProblemCode.NOT_ALLOWED, "the name '" + name + "' is reserved: use another name");
@@ -41,7 +45,8 @@ public final class AccessProblems {
                   ProblemCode.TOO_MANY_ITEMS,
                   "the request would exceed the limit of "
                       + limit
-                      + " on users, roles, or tokens of one user: delete some that nobody uses")
+                      + " on users, roles, or auth tokens of one user: delete some that nobody"
+                      + " uses")
               .with("limit", limit);
     };
   }
@@ -50,9 +55,47 @@ public final class AccessProblems {
   public static Problem forbidden(Need missing) {
     return Problem.of(
             ProblemCode.FORBIDDEN,
-            "your user lacks the permission in the field 'needs': ask an administrator to grant"
-                + " it")
+            "your user lacks the permission "
+                + describe(missing)
+                + ": ask an administrator to grant it")
         .with(new Problem.Member.Json("needs", needs(missing)));
+  }
+
+  private static String describe(Need need) {
+    return switch (need) {
+      case Need.OnName(ObjectKind on, Verb verb, Bytes name) ->
+          describe(on, verb) + " for " + quoted(name);
+      case Need.OnRange(ObjectKind on, Verb verb, KeyRange names) ->
+          describe(on, verb) + " for " + describe(names);
+      case Need.OnLease(LeaseId lease, Verb verb) ->
+          describe(ObjectKind.LEASE, onLease(verb)) + " for '" + lease + "'";
+      case Need.OnlyNodes() -> describe(ObjectKind.CLUSTER, Verb.ADMIN);
+    };
+  }
+
+  private static String describe(ObjectKind on, Verb verb) {
+    return on.text() + ":" + verb.text();
+  }
+
+  private static String describe(KeyRange names) {
+    if (names.equals(Permission.ALL_NAMES)) {
+      return "all names";
+    }
+    if (names.equals(KeyRange.of(names.from()))) {
+      return quoted(names.from());
+    }
+    boolean isPrefix = names.equals(KeyRange.prefix(names.from()));
+    return (isPrefix ? "the prefix " : "the range that begins at ") + quoted(names.from());
+  }
+
+  private static String quoted(Bytes name) {
+    Bytes start = name.slice(0, Math.min(name.length(), QUOTED_BYTES_MAX));
+    return "'" + Utf8.printable(start.utf8()) + (start.length() < name.length() ? "...'" : "'");
+  }
+
+  /** The verb that lets a user do {@code wanted} with the lease of another user. */
+  private static Verb onLease(Verb wanted) {
+    return wanted == Verb.READ ? wanted : Verb.ADMIN;
   }
 
   /** Writes the fields of the last event of a stream whose client has lost its access. */
@@ -83,9 +126,7 @@ public final class AccessProblems {
         json.end();
       }
       case Need.OnLease(LeaseId lease, Verb verb) ->
-          begin(json, ObjectKind.LEASE, verb == Verb.READ ? verb : Verb.ADMIN)
-              .field("name", lease.toString())
-              .end();
+          begin(json, ObjectKind.LEASE, onLease(verb)).field("name", lease.toString()).end();
       case Need.OnlyNodes() -> begin(json, ObjectKind.CLUSTER, Verb.ADMIN).end();
     }
   }

@@ -10,10 +10,14 @@ public final class ImportProblems {
 
   static Problem of(Failure.ImportRefused refused) {
     ImportState state = refused.state();
-    return Problem.of(
-            state == ImportState.DENIED ? ProblemCode.ACL_DENIED : ProblemCode.IMPORT_REFUSED,
-            "nodes[" + refused.node() + "] " + reason(state))
-        .with("field", "nodes[" + refused.node() + "]");
+    Problem problem =
+        Problem.of(
+                state == ImportState.DENIED ? ProblemCode.ACL_DENIED : ProblemCode.IMPORT_REFUSED,
+                "nodes[" + refused.node() + "] " + reason(state))
+            .with("field", "nodes[" + refused.node() + "]");
+    return state == ImportState.FUTURE_ZXID
+        ? problem.withHttpAdvice("POST /v1/cluster/revision raises the revision")
+        : problem;
   }
 
   public static String name(ImportState state) {
@@ -35,7 +39,7 @@ public final class ImportProblems {
               + " world, digest, ip, x509 and sasl, with ids of up to 1 KiB";
       case BAD_STAT -> "has negative or contradicting numbers in its Stat: create the node again";
       case TOO_LARGE -> "has more data than --zookeeper-request-max allows: 1 MiB by default";
-      case FUTURE_ZXID -> "has a zxid above the revision: raise it with POST /v1/cluster/revision";
+      case FUTURE_ZXID -> "has a zxid above the revision: raise the revision of the cluster first";
     };
   }
 }

@@ -34,18 +34,27 @@ public final class LockProblems {
               .with("token", lost.token());
       case Failure.GrantForgotten(HolderInfo holder) -> {
         Problem problem =
-            Problem.of(ProblemCode.GRANT_FORGOTTEN, ProblemCode.GRANT_FORGOTTEN.meaning());
+            Problem.of(
+                    ProblemCode.GRANT_FORGOTTEN,
+                    "this fencing token or lease does not hold the lock. The cluster remembers only"
+                        + " the last 16 ended grants, so it cannot tell whether this grant was"
+                        + " released or lost: treat it as lost")
+                .withHttpAdvice(
+                    "send an Idempotency-Key with a release, so that a retry gets the original"
+                        + " response");
         yield holder == null ? problem : withHolder(problem, holder);
       }
       case Failure.AmbiguousToken ambiguous ->
           Problem.of(
                   ProblemCode.AMBIGUOUS_TOKEN,
-                  "several holders share this token: send \"lease\" instead")
+                  "several holders share this fencing token: name the holder's lease instead")
+              .withHttpAdvice("send \"lease\" in place of \"token\"")
               .with("token", ambiguous.token());
       case Failure.CandidateNotFound none ->
           Problem.of(
                   ProblemCode.CANDIDATE_NOT_FOUND,
-                  "no candidate has this owner: see the candidates with GET on the election")
+                  "no candidate has this owner: check the election's list of candidates")
+              .withHttpAdvice("GET on the election lists the candidates")
               .with("to", none.owner());
       case Failure.ModeConflict conflict -> ofMode(conflict.mode());
       case Failure.SeparateLease _ -> separateLease();
@@ -87,9 +96,8 @@ public final class LockProblems {
       @Nullable TicketId ticket, @Nullable LockName lock, Failure.@Nullable LockHeld held) {
     String detail =
         ticket == null
-            ? "not granted within \"wait\", and no longer queued: retry, or set \"keep\":true to"
-                + " stay queued"
-            : "not granted within \"wait\"; another request of this lease is still queued";
+            ? "not granted within the time to wait, and no longer queued: retry"
+            : "not granted within the time to wait; another request of this lease is still queued";
     Problem problem =
         held == null
             ? Problem.of(ProblemCode.LOCK_HELD, detail)
@@ -97,19 +105,21 @@ public final class LockProblems {
                 .with("queue_length", 0)
                 .retryAfter(Problems.jittered())
             : ofHeld(held, detail);
-    if (ticket != null) {
-      problem = problem.with("ticket", ticket.toString());
-    }
+    problem =
+        ticket == null
+            ? problem.withHttpAdvice("set \"keep\":true to stay queued")
+            : problem.with("ticket", ticket.toString());
     return lock == null ? problem : named(lock, problem);
   }
 
   private static Problem ofHeld(Failure.LockHeld held) {
     return ofHeld(
-        held,
-        held.reason() == LockBusyReason.DELAY
-            ? "the last holder lost its lease, and the lock delay has not passed yet: set \"wait\""
-                + " to queue, or retry later"
-            : "other clients hold or wait for the lock: set \"wait\" to queue, or retry later");
+            held,
+            held.reason() == LockBusyReason.DELAY
+                ? "the last holder lost its lease, and the lock delay has not passed yet: wait for"
+                    + " the lock, or retry later"
+                : "other clients hold or wait for the lock: wait for it, or retry later")
+        .withHttpAdvice("set \"wait\" to queue");
   }
 
   private static Problem ofHeld(Failure.LockHeld held, String detail) {
@@ -175,9 +185,10 @@ public final class LockProblems {
 
   private static Problem separateLease() {
     return Problem.of(
-        ProblemCode.SEPARATE_LEASE,
-        "this grant uses a lease that was created separately, so it cannot have an end of its"
-            + " own: acquire it with \"ttl\" instead of \"lease\"");
+            ProblemCode.SEPARATE_LEASE,
+            "this grant uses a lease that was created separately, so it cannot have an end of its"
+                + " own: acquire it with a TTL instead of a lease")
+        .withHttpAdvice("send \"ttl\" in place of \"lease\"");
   }
 
   /** The problem for a waiter that has failed in a deadlock. It shows only the visible names. */

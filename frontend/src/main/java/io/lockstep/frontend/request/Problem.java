@@ -2,13 +2,17 @@ package io.lockstep.frontend.request;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An error response (RFC 9457). Immutable.
  *
- * @param status the HTTP status, usually the default status of {@code code}
- * @param detail what is wrong and what to do; contains no secrets, and only short quotes of the
- *     request
+ * @param status the HTTP status, usually the default status of {@code code} * @param cause the
+ *     reason for programs, if the code has several; otherwise null
+ * @param detail what is wrong and what to do, for a user of any client. It contains no secrets, and
+ *     only short quotes of the request. No program may depend on its words.
+ * @param httpAdvice advice about headers, routes or fields, which only helps a user of plain HTTP;
+ *     null if there is none
  * @param retryAfterMillis the time after which the client may retry the same request; negative if a
  *     retry cannot succeed
  * @param members additional fields of the response, in this order
@@ -16,7 +20,9 @@ import java.util.List;
 public record Problem(
     ProblemCode code,
     int status,
+    @Nullable ProblemCause cause,
     String detail,
+    @Nullable String httpAdvice,
     RequestOutcome outcome,
     long retryAfterMillis,
     List<Member> members) {
@@ -39,35 +45,45 @@ public record Problem(
 
   /** Creates a problem with the outcome "not applied" that the client should not retry. */
   public static Problem of(ProblemCode code, String detail) {
-    return new Problem(code, code.status(), detail, RequestOutcome.NOT_APPLIED, -1, List.of());
+    return new Problem(
+        code, code.status(), null, detail, null, RequestOutcome.NOT_APPLIED, -1, List.of());
   }
 
   /** Returns a copy with a different HTTP status. */
   public Problem withStatus(int other) {
-    return new Problem(code, other, detail, outcome, retryAfterMillis, members);
+    return new Problem(code, other, cause, detail, httpAdvice, outcome, retryAfterMillis, members);
   }
 
   /** Returns a copy with a different outcome. */
   public Problem withOutcome(RequestOutcome other) {
-    return new Problem(code, status, detail, other, retryAfterMillis, members);
+    return new Problem(code, status, cause, detail, httpAdvice, other, retryAfterMillis, members);
   }
 
   /** Returns a copy that advises the client to retry after {@code millis}. */
   public Problem retryAfter(long millis) {
-    return new Problem(code, status, detail, outcome, millis, members);
+    return new Problem(code, status, cause, detail, httpAdvice, outcome, millis, members);
   }
 
   Problem withoutRetry() {
     return retryAfter(-1);
   }
 
-  /** Returns a copy with a different detail. */
-  public Problem withDetail(String other) {
-    return new Problem(code, status, other, outcome, retryAfterMillis, members);
+  /** Returns a copy with a different cause. */
+  public Problem withCause(ProblemCause other) {
+    return new Problem(code, status, other, detail, httpAdvice, outcome, retryAfterMillis, members);
   }
 
-  Problem withSuffix(String more) {
-    return withDetail(detail + more);
+  /** Returns a copy with one more piece of advice for users of plain HTTP. */
+  public Problem withHttpAdvice(String advice) {
+    String all = httpAdvice == null ? advice : httpAdvice + "; " + advice;
+    return new Problem(code, status, cause, detail, all, outcome, retryAfterMillis, members);
+  }
+
+  /** Returns a copy that has the cause and the advice of {@code reason}, and both details. */
+  public Problem explainedBy(Problem reason) {
+    String both = detail + "; " + reason.detail;
+    return new Problem(
+        code, status, reason.cause, both, reason.httpAdvice, outcome, retryAfterMillis, members);
   }
 
   /** A copy with one more field. */
@@ -84,7 +100,7 @@ public record Problem(
   public Problem with(Member member) {
     List<Member> more = new ArrayList<>(members);
     more.add(member);
-    return new Problem(code, status, detail, outcome, retryAfterMillis, more);
+    return new Problem(code, status, cause, detail, httpAdvice, outcome, retryAfterMillis, more);
   }
 
   /** Whether the same request may succeed later. */
@@ -103,6 +119,12 @@ public record Problem(
         .field("code", code.text())
         .field("outcome", outcome.text())
         .field("retryable", retryable());
+    if (cause != null) {
+      json.field("cause", cause.text());
+    }
+    if (httpAdvice != null) {
+      json.field("http_advice", httpAdvice);
+    }
     if (retryAfterMillis >= 0) {
       json.field("retry_after_ms", retryAfterMillis);
     }

@@ -73,10 +73,7 @@ public final class Problems {
                   ProblemCode.OVERLOADED,
                   "this node cannot write its audit log: use another node, and check the disk of"
                       + " --audit");
-          case BEHIND ->
-              Problem.of(
-                  ProblemCode.OVERLOADED,
-                  RecoveryProblem.BEHIND + ": use another node, or retry later");
+          case BEHIND -> RecoveryProblem.behind();
           case NOT_CONFIRMED ->
               Problem.of(
                   ProblemCode.NOT_CONFIRMED,
@@ -100,7 +97,7 @@ public final class Problems {
    * can safely repeat it.
    */
   public static Problem unknownUnderKey() {
-    return notConfirmed("repeat it with the same Idempotency-Key, and it is applied only once")
+    return notConfirmed("repeat it with the same idempotency key, and it is applied only once")
         .retryAfter(jittered());
   }
 
@@ -112,8 +109,8 @@ public final class Problems {
   }
 
   /**
-   * Adds a note to a refusal that is stored under the idempotency key of the request. Every retry
-   * with this key gets the same refusal.
+   * Adds advice to a refusal that is stored under the idempotency key of the request. Every retry
+   * with this key gets the same refusal. The libraries choose their keys themselves.
    *
    * @param replayed whether this is the stored answer to an earlier request
    */
@@ -121,10 +118,12 @@ public final class Problems {
     if (replayed) {
       return problem
           .withoutRetry()
-          .withSuffix("; this is the stored first answer: a new attempt needs a new key");
+          .withHttpAdvice(
+              "this is the stored response to the first attempt: a new attempt needs a new"
+                  + " Idempotency-Key");
     }
     return problem.retryable()
-        ? problem.withSuffix("; a new attempt needs a new Idempotency-Key")
+        ? problem.withHttpAdvice("a new attempt needs a new Idempotency-Key")
         : problem;
   }
 
@@ -142,8 +141,8 @@ public final class Problems {
   private static Problem superseded() {
     return Problem.of(
             ProblemCode.REQUEST_SUPERSEDED,
-            "the session in this Idempotency-Key has already sent a higher number: send only one"
-                + " request at a time in each session")
+            "the client session in this idempotency key has already sent a higher number: send only"
+                + " one request at a time in each client session")
         .withOutcome(RequestOutcome.UNKNOWN);
   }
 
@@ -184,7 +183,7 @@ public final class Problems {
       case Failure.RequestMismatch mismatch ->
           Problem.of(
               ProblemCode.REQUEST_MISMATCH,
-              "this Idempotency-Key was used for another request: use a new one");
+              "this idempotency key was used for another request: use a new one");
       case Failure.RequestSuperseded superseded -> superseded();
       case Failure.ValueTooLarge large ->
           limited(ProblemCode.VALUE_TOO_LARGE, "bytes are allowed in a value", large.limit());
@@ -228,14 +227,8 @@ public final class Problems {
 
   private static Problem ofCondition(
       Failure.ConditionFailed failed, @Nullable KeyCondition condition) {
-    ProblemCode code = codeOf(condition);
     KeyMeta current = failed.current();
-    Problem problem =
-        Problem.of(
-            code,
-            condition instanceof KeyCondition.RevisionIs(long required)
-                ? revisionMismatch(required, current)
-                : code.meaning());
+    Problem problem = Problem.of(codeOf(condition), describeFailed(condition, current));
     if (current == null) {
       return problem.with(new Problem.Member.Json("current", jsonNull()));
     }
@@ -248,6 +241,19 @@ public final class Problems {
       json.content(failed.value());
     }
     return problem.with(new Problem.Member.Json("current", json.end()));
+  }
+
+  private static String describeFailed(
+      @Nullable KeyCondition condition, @Nullable KeyMeta current) {
+    if (condition instanceof KeyCondition.RevisionIs(long required)) {
+      return revisionMismatch(required, current);
+    }
+    if (condition instanceof KeyCondition.Absent) {
+      return "the condition requires that the key does not exist";
+    }
+    return condition instanceof KeyCondition.Present
+        ? "the condition requires that the key exists"
+        : "the key is not at the revision in the condition";
   }
 
   private static String revisionMismatch(long required, @Nullable KeyMeta current) {
@@ -277,8 +283,9 @@ public final class Problems {
   private static Problem ofQuota(Failure.QuotaExceeded quota) {
     return Problem.of(
             ProblemCode.QUOTA_EXCEEDED,
-            "the state has reached quota_bytes: delete keys, or raise it with POST"
-                + " /v1/cluster/limits")
+            "the state has reached its quota: delete keys, or raise quota_bytes with 'lockstep"
+                + " limits set'")
+        .withHttpAdvice("POST /v1/cluster/limits raises quota_bytes")
         .with("used", quota.usedBytes())
         .with("limit", quota.quotaBytes());
   }
@@ -309,8 +316,9 @@ public final class Problems {
   private static Problem ofRange(Failure.TooManyKeysInRange many) {
     return limited(
             ProblemCode.TOO_MANY_KEYS,
-            "keys can be deleted by one request: set limit, and repeat until \"more\" is false",
+            "keys can be deleted by one request: delete them in several steps",
             many.limit())
+        .withHttpAdvice("set the parameter limit, and repeat the request until \"more\" is false")
         .with("count", many.count());
   }
 
@@ -330,23 +338,38 @@ public final class Problems {
         .with("max_ms", range.ttlMillisMax());
   }
 
+  private static Problem stale(String header, String detail) {
+    return Problem.of(ProblemCode.STALE_TOKEN, detail)
+        .withHttpAdvice("the header " + header + " has the refused fencing token");
+  }
+
   private static Problem ofStale(Failure.StaleToken stale) {
-    String detail =
+    Problem problem =
         switch (stale.kind()) {
           case LOCK ->
-              "the lock in If-Lock is not held with this token: stop writing, and acquire it again";
+              stale(
+                  "If-Lock",
+                  "the lock is not held with this fencing token: stop writing, and acquire it"
+                      + " again");
           case ELECTION ->
-              "the election in If-Leader has no leader with this token:"
-                  + " stop writing, and campaign again";
+              stale(
+                  "If-Leader",
+                  "the election has no leader with this fencing token: stop writing, and campaign"
+                      + " again");
           case SEMAPHORE ->
-              "the permits in If-Permit are not held with this token:"
-                  + " stop writing, and acquire them again";
+              stale(
+                  "If-Permit",
+                  "the permits are not held with this fencing token: stop writing, and acquire them"
+                      + " again");
           case ONCE ->
-              "the claim in If-Claim is not held with this token:"
-                  + " stop writing, and claim the period again";
-          case SHARD -> "the shard in If-Shard is not held with this token: stop the work on it";
+              stale(
+                  "If-Claim",
+                  "the claim is not held with this fencing token: stop writing, and claim the"
+                      + " period again");
+          case SHARD ->
+              stale(
+                  "If-Shard", "the shard is not held with this fencing token: stop the work on it");
         };
-    Problem problem = Problem.of(ProblemCode.STALE_TOKEN, detail);
     if (Utf8.valid(stale.name())) {
       problem = problem.with(stale.kind().object().text(), stale.name().utf8());
     }

@@ -15,9 +15,8 @@ public final class QuotaProblems {
     return switch (failure) {
       case Failure.QuotaReached reached -> reached(reached);
       case Failure.QuotaNotFound _ ->
-          Problem.of(
-              ProblemCode.NAME_NOT_FOUND,
-              "this prefix or user has no quota: check the name in GET /v1/quotas");
+          Problem.of(ProblemCode.NAME_NOT_FOUND, "this prefix or user has no quota: check the name")
+              .withHttpAdvice("GET /v1/quotas lists the quotas");
       case Failure.TooManyQuotas(long limit) ->
           Problems.limited(
               ProblemCode.TOO_MANY_ITEMS, "quotas are allowed: remove one first", limit);

@@ -26,36 +26,38 @@ public final class RecoveryProblem {
 
   /** The refusal of a node that has dropped its keys, znodes and history. */
   public static Problem loading() {
-    return Problem.of(ProblemCode.OVERLOADED, LOADING + ": use another node, or retry later")
-        .retryAfter(Problems.jittered());
+    return notReady(ProblemCode.OVERLOADED, LOADING + ": use another node, or retry later");
+  }
+
+  /** The refusal of a node that has not applied enough of the leader's log. */
+  static Problem behind() {
+    return notReady(ProblemCode.OVERLOADED, BEHIND + ": use another node, or retry later");
   }
 
   /** The refusal of a node that has not recovered its permissions, or migrated its data, yet. */
   public static Problem of(RecoveryStatus status) {
     if (WITH_OWN_ADVICE.contains(status)) {
-      return Problem.of(ProblemCode.NO_LEADER, status.reason()).retryAfter(Problems.jittered());
+      return notReady(ProblemCode.NO_LEADER, status.reason());
     }
     String needsLeader = status == RecoveryStatus.REPLAYING ? "" : Problems.IF_NO_MAJORITY;
-    return Problem.of(ProblemCode.NO_LEADER, status.reason() + ADVICE + needsLeader)
-        .retryAfter(Problems.jittered());
+    return notReady(ProblemCode.NO_LEADER, status.reason() + ADVICE + needsLeader);
   }
 
   /** Replaces a refusal while the node lacks the users or keys. It tells a stranger nothing. */
   public static Problem credentialsUnchecked() {
-    return credentialsUnchecked("this node cannot check credentials yet");
+    return notReady(
+        ProblemCode.NO_LEADER,
+        "this node cannot check credentials yet" + RETRY + Problems.IF_NO_MAJORITY);
   }
 
-  /** As {@link #credentialsUnchecked()}, with a cause that the client may know. */
-  public static Problem credentialsUnchecked(String cause) {
-    return Problem.of(ProblemCode.NO_LEADER, cause + RETRY).retryAfter(Problems.jittered());
+  /** As {@link #credentialsUnchecked()}, with a reason that the client may know. */
+  public static Problem credentialsUnchecked(String reason) {
+    return notReady(ProblemCode.NO_LEADER, reason + RETRY);
   }
 
-  /** Whether this class has created {@code problem}. */
-  public static boolean matches(Problem problem) {
-    return problem.detail().contains(ADVICE)
-        || problem.detail().endsWith(RETRY)
-        || problem.detail().startsWith(LOADING)
-        || problem.detail().startsWith(BEHIND)
-        || WITH_OWN_ADVICE.stream().map(RecoveryStatus::reason).anyMatch(problem.detail()::equals);
+  private static Problem notReady(ProblemCode code, String detail) {
+    return Problem.of(code, detail)
+        .withCause(ProblemCause.NODE_NOT_READY)
+        .retryAfter(Problems.jittered());
   }
 }

@@ -13,9 +13,9 @@ final class TreeProblems {
               ProblemCode.NODE_NOT_FOUND, "the node or its parent does not exist: create it");
       case NO_AUTH ->
           Problem.of(
-              ProblemCode.ACL_DENIED,
-              "an ACL forbids the change: send digest credentials in the header Lockstep-Digest, or"
-                  + " ask an administrator");
+                  ProblemCode.ACL_DENIED,
+                  "an ACL forbids the change: give digest credentials, or ask an administrator")
+              .withHttpAdvice("send digest credentials in the header Lockstep-Digest");
       case NODE_EXISTS ->
           Problem.of(ProblemCode.NODE_EXISTS, "the node exists: set its data instead");
       case BAD_VERSION ->

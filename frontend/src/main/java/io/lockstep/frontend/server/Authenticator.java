@@ -6,6 +6,9 @@ import io.lockstep.frontend.auth.LoginTokens;
 import io.lockstep.frontend.auth.TokenUsers;
 import io.lockstep.frontend.auth.TokenVerifier;
 import io.lockstep.frontend.request.HeaderNames;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCause;
+import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.Utf8;
 import io.lockstep.frontend.tls.ClientIdentity;
 import io.lockstep.kv.KvView;
@@ -102,7 +105,7 @@ public final class Authenticator {
   }
 
   /** Says why a client without a refused token is not known. */
-  static String whyUnknown(Exchange exchange, KvView view) {
+  static Problem whyUnknown(Exchange exchange, KvView view) {
     Caller caller = exchange.identity().get();
     if (!caller.isAuthenticated()
         && exchange.client() instanceof ClientIdentity.Known known
@@ -110,29 +113,43 @@ public final class Authenticator {
       String reason =
           "the client certificate is valid, but its common name "
               + notAUser(known.name())
-              + ". Use a certificate with another name, or send a token";
+              + ". Use a certificate with another name, or send an auth token";
       // Clients of etcd's API get etcd's fixed error texts, so only the log can tell the cause.
       HttpLoop loop = exchange.loop();
       loop.log().client(exchange.address(), "was refused: " + reason, loop.sweptNanos());
-      return reason;
+      return unknownUser(reason);
     }
     if (caller.equals(Caller.ANONYMOUS)
         && exchange.serverContext().isLocal()
         && !isForwarded(exchange)
         && view.access().mode() == AuthMode.TRUST_LOOPBACK) {
-      return "this request needs a user: send 'Authorization: Bearer TOKEN'. Otherwise, "
-          + LoopbackTrust.rule();
+      return noCredentials(
+          "this request needs a user: send an auth token. Otherwise, " + LoopbackTrust.rule());
     }
     if (!caller.isAuthenticated() && exchange.serverContext().isPlainPort()) {
-      return "at the plain port, this request needs a user: send 'Authorization: Bearer TOKEN',"
-          + " or use the client port";
+      return noCredentials(
+          "at the plain port, this request needs a user: send an auth token, or use the client"
+              + " port");
     }
     if (!caller.isAuthenticated() && exchange.serverContext().isLocal() && isForwarded(exchange)) {
-      return "a request through a proxy needs a user: send 'Authorization: Bearer TOKEN'";
+      return noCredentials("a request through a proxy needs a user: send an auth token");
     }
     return caller.isAuthenticated()
-        ? "there is no user '" + caller.principal().user() + "': ask an administrator to create it"
-        : "this request needs a user: send 'Authorization: Bearer TOKEN' or a client certificate";
+        ? unknownUser(
+            "there is no user '"
+                + caller.principal().user()
+                + "': ask an administrator to create it")
+        : noCredentials("this request needs a user: send an auth token or a client certificate");
+  }
+
+  private static Problem unknownUser(String detail) {
+    return Problem.of(ProblemCode.UNAUTHENTICATED, detail).withCause(ProblemCause.UNKNOWN_USER);
+  }
+
+  private static Problem noCredentials(String detail) {
+    return Problem.of(ProblemCode.UNAUTHENTICATED, detail)
+        .withCause(ProblemCause.NO_CREDENTIALS)
+        .withHttpAdvice("send the auth token as 'Authorization: Bearer TOKEN'");
   }
 
   private static String notAUser(String name) {

@@ -86,7 +86,8 @@ public final class ClusterCheck {
         "this node has no state yet, so it cannot compare the %s: retry later, or use another node"
             .formatted(parameter);
     return new ProblemException(
-        Problem.of(ProblemCode.NO_LEADER, detail).retryAfter(Problems.jittered()));
+        Problem.of(ProblemCode.NO_LEADER, detail + Problems.IF_NO_MAJORITY)
+            .retryAfter(Problems.jittered()));
   }
 
   private static ProblemException mismatch(String difference) {

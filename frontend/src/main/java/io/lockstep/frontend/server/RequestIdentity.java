@@ -7,6 +7,7 @@ import io.lockstep.frontend.auth.FirstUserAdvice;
 import io.lockstep.frontend.auth.Permissions;
 import io.lockstep.frontend.request.HeaderNames;
 import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCause;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.request.RecoveryProblem;
@@ -229,9 +230,9 @@ public final class RequestIdentity implements Supplier<Caller> {
       return RecoveryProblem.credentialsUnchecked(refusal);
     }
     Problem problem =
-        Problem.of(
-            ProblemCode.UNAUTHENTICATED,
-            refusal != null ? refusal : Authenticator.whyUnknown(exchange, view));
+        refusal != null
+            ? Problem.of(ProblemCode.UNAUTHENTICATED, refusal)
+            : Authenticator.whyUnknown(exchange, view);
     // The token may have been valid at the first attempt, and this node does not know its user.
     boolean mayBeRetry = refusal != null && exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null;
     return mayBeRetry ? problem.withOutcome(RequestOutcome.UNKNOWN) : problem;
@@ -246,12 +247,10 @@ public final class RequestIdentity implements Supplier<Caller> {
             : first.of(view, get(), exchange.isSecure());
     if (advice != null) {
       // Without the field needs, which command lines show in place of the detail.
-      return Problem.of(refusal.code(), advice);
+      return Problem.of(refusal.code(), advice).withCause(ProblemCause.NO_USERS);
     }
     boolean lacksUser = refusal.code() == ProblemCode.FORBIDDEN && !isKnown(view);
-    return lacksUser
-        ? refusal.withDetail(refusal.detail() + "; " + Authenticator.whyUnknown(exchange, view))
-        : refusal;
+    return lacksUser ? refusal.explainedBy(Authenticator.whyUnknown(exchange, view)) : refusal;
   }
 
   /** The subject of the client's certificate; null unless it has a valid one. */

@@ -2,7 +2,7 @@ package io.lockstep.frontend.server;
 
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Problem;
-import io.lockstep.frontend.request.RecoveryProblem;
+import io.lockstep.frontend.request.ProblemCause;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -184,7 +184,7 @@ public final class ResponseStream {
       return;
     }
     // A client takes the frame as final, but reconnects after a cut.
-    if (deniedFrame == null || insideFrame || RecoveryProblem.matches(reason)) {
+    if (deniedFrame == null || insideFrame || reason.cause() == ProblemCause.NODE_NOT_READY) {
       exchange.channel().cut();
       return;
     }

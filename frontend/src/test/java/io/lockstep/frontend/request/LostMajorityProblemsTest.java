@@ -15,6 +15,7 @@ class LostMajorityProblemsTest {
         List.of(
             Problems.of(RequestRefusal.NO_LEADER),
             Problems.of(RequestRefusal.NOT_CONFIRMED),
+            RecoveryProblem.credentialsUnchecked(),
             RecoveryProblem.of(RecoveryStatus.UNVERIFIED),
             RecoveryProblem.of(RecoveryStatus.ENTRIES_MISSING))) {
       String detail = problem.detail();

@@ -28,8 +28,9 @@ public final class MembershipProblems {
               id + " is the last voter: add and promote another one first");
       case ChangeRefusal.UnknownMember(NodeId id) ->
           Problem.of(
-              ProblemCode.MEMBER_NOT_FOUND,
-              id + " is not a member, or cannot be promoted: see GET /v1/cluster");
+                  ProblemCode.MEMBER_NOT_FOUND,
+                  id + " is not a member, or cannot be promoted: check the id")
+              .withHttpAdvice("GET /v1/cluster lists the members");
       case ChangeRefusal.AlreadyMember(NodeId id) ->
           Problem.of(
               ProblemCode.ALREADY_MEMBER,

@@ -1,6 +1,8 @@
 package io.lockstep.http.keys;
 
 import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
+import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.request.Problems;
 import io.lockstep.frontend.request.Query;
@@ -43,7 +45,7 @@ public record RevertTarget(long revision, long timeMillis, @Nullable String digi
               query.text("time_zone"),
               Instant.ofEpochMilli(PastRevision.nowMillis(exchange)));
     } catch (IllegalArgumentException e) {
-      throw Query.bad("to", "is wrong: " + e.getMessage());
+      throw wrongTarget(String.valueOf(e.getMessage()));
     }
   }
 
@@ -66,11 +68,18 @@ public record RevertTarget(long revision, long timeMillis, @Nullable String digi
     return digits == null ? null : TimeLikeNumbers.advice(digits, oldest, newest);
   }
 
+  private static ProblemException wrongTarget(String detail) {
+    return new ProblemException(
+        Problem.of(ProblemCode.BAD_PARAMETER, detail)
+            .withHttpAdvice("correct the parameter 'to'")
+            .with("parameter", "to"));
+  }
+
   /** The revision in {@code view}. Throws if it is not in the history. */
   public long in(KvView view) {
     String advice = advice(view.compactedRevision() + 1, view.revision());
     if (advice != null) {
-      throw Query.bad("to", "is wrong: " + advice);
+      throw wrongTarget(advice);
     }
     long target = revision == 0 ? PastRevision.at(view, timeMillis) : revision;
     requireInHistory(view, target);

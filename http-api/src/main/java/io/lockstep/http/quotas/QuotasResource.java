@@ -3,6 +3,7 @@ package io.lockstep.http.quotas;
 import io.lockstep.frontend.request.FieldProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.resource.Keys;
@@ -48,9 +49,11 @@ public final class QuotasResource {
     Bytes prefix = exchange.parameter().bytes();
     if (prefix.isEmpty()) {
       throw new ProblemException(
-          ProblemCode.KEY_LENGTH,
-          "the prefix is empty: give one, or limit all keys"
-              + " with quota_bytes in /v1/cluster/limits");
+          Problem.of(
+                  ProblemCode.KEY_LENGTH,
+                  "the prefix is empty: give one, or limit all keys with the cluster's limit"
+                      + " quota_bytes")
+              .withHttpAdvice("POST /v1/cluster/limits sets quota_bytes"));
     }
     Keys.requireNamePrefix(prefix);
     return QuotaSubject.prefix(prefix);

@@ -3,6 +3,7 @@ package io.lockstep.http.tree;
 import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.JsonWriter;
+import io.lockstep.frontend.request.Problem;
 import io.lockstep.frontend.request.ProblemCode;
 import io.lockstep.frontend.request.ProblemException;
 import io.lockstep.frontend.resource.AcceptHeader;
@@ -89,8 +90,10 @@ final class TreeReader {
     Znode node = view.tree().node(path);
     if (node == null) {
       throw new ProblemException(
-          ProblemCode.NODE_NOT_FOUND,
-          "the tree has no node with this path: its history in /v1/tree/changes shows a deletion");
+          Problem.of(
+                  ProblemCode.NODE_NOT_FOUND,
+                  "the tree has no znode with this path: if it was deleted, its history shows when")
+              .withHttpAdvice("GET /v1/tree/changes/PATH reads the history"));
     }
     return node;
   }
@@ -101,10 +104,11 @@ final class TreeReader {
     Znode node = existing(path);
     if (!mayRead(path, node.acl())) {
       throw new ProblemException(
-          ProblemCode.ACL_DENIED,
-          "the node's ACL does not let you read it: send its digest credentials in the header "
-              + TreeCaller.HEADER
-              + ", or ask an administrator");
+          Problem.of(
+                  ProblemCode.ACL_DENIED,
+                  "the znode's ACL does not let you read it: give digest credentials, or ask an"
+                      + " administrator")
+              .withHttpAdvice("send digest credentials in the header " + TreeCaller.HEADER));
     }
     return node;
   }

@@ -229,9 +229,11 @@ public final class UsersResource {
     exchange.refuseBody();
     if (token != null && Bytes.utf8(token).length() > AccessCodec.TOKEN_ID_BYTES_MAX) {
       throw new ProblemException(
-          ProblemCode.NAME_NOT_FOUND,
-          "no token has such a long id: send the id that GET /v1/users/{name} lists, not the"
-              + " token");
+          Problem.of(
+                  ProblemCode.NAME_NOT_FOUND,
+                  "no auth token has such a long id: give the id of the auth token, not the auth"
+                      + " token itself")
+              .withHttpAdvice("GET /v1/users/{name} lists the ids"));
     }
     changes.submit(
         exchange,

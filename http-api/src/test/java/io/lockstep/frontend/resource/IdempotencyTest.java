@@ -292,7 +292,8 @@ class IdempotencyTest {
     assertFalse(problem.get("retryable").asBoolean(), replayed.text());
     assertNull(problem.get("retry_after_ms"), replayed.text());
     assertNull(replayed.header("Retry-After"));
-    assertTrue(problem.get("detail").asText().contains("a new attempt needs a new key"));
+    assertTrue(problem.get("http_advice").asText().contains("needs a new Idempotency-Key"));
+    assertFalse(problem.get("detail").asText().contains("Idempotency-Key"), replayed.text());
   }
 
   /**
@@ -317,17 +318,18 @@ class IdempotencyTest {
       assertTrue(first.json().get("retryable").asBoolean(), first.text());
       assertTrue(first.json().get("retry_after_ms").asLong() > 0, first.text());
       assertTrue(
-          first.json().get("detail").asText().contains("needs a new Idempotency-Key"),
+          first.json().get("http_advice").asText().contains("needs a new Idempotency-Key"),
           first.text());
       assertNeedsANewKey(http.post(request[0], request[1], key));
       Response unkeyed = http.post(request[0], request[1]);
-      assertFalse(unkeyed.json().get("detail").asText().contains("Idempotency-Key"));
+      assertFalse(unkeyed.text().contains("Idempotency-Key"));
+      assertEquals(unkeyed.json().get("detail"), first.json().get("detail"));
     }
     String wait = "{\"wait\":\"1ms\"}";
     String key = "Idempotency-Key: waited";
     Response expired = http.post("/v1/locks/kept:acquire", wait, key);
     assertEquals(423, expired.status(), expired.text());
-    assertTrue(expired.json().get("detail").asText().contains("needs a new Idempotency-Key"));
+    assertTrue(expired.json().get("http_advice").asText().contains("needs a new Idempotency-Key"));
     assertNeedsANewKey(http.post("/v1/locks/kept:acquire", wait, key));
   }
 

@@ -110,7 +110,7 @@ class GuardsTest {
       assertEquals("held", problem.get(kind.field).asText());
       assertEquals("held", problem.at("/current/state").asText());
       assertNull(problem.findValue("token"));
-      assertTrue(problem.get("detail").asText().contains(kind.header), response::text);
+      assertTrue(problem.get("http_advice").asText().contains(kind.header), response::text);
     }
     assertEquals(404, NODE.http().get("/v1/kv/each").status());
     assertRefused("conditions-false", NODE.http().post("/v1/txn", transaction));

@@ -56,13 +56,13 @@ public abstract class AdminCommand extends ClusterCommand {
     try {
       return api().call(request).json();
     } catch (LockstepException e) {
-      if (!e.code().equals("unauthenticated") || e.getMessage().contains(" --socket ")) {
+      if (!e.code().equals("unauthenticated") || Failures.isWithoutUsers(e)) {
         throw e;
       }
       throw new CommandException(
           ExitStatus.NO_PERMISSION,
           Failures.of(e).getMessage()
-              + ". On the host of a node, --socket DATA/admin.sock needs no token");
+              + ". On the host of a node, --socket DATA/admin.sock needs no auth token");
     }
   }
 

@@ -13,8 +13,6 @@ public final class Failures {
   public static final String RECOVERY =
       "Only if a majority is lost for good, see 'lockstep recover --help'";
 
-  private static final String ENDS_WITH_COMMAND = "on the node's machine: lockstep ";
-
   private Failures() {}
 
   /** Whether the failure is what a cluster without a majority answers. */
@@ -22,16 +20,16 @@ public final class Failures {
     return failure.code().equals("no-leader") || failure.code().equals("not-confirmed");
   }
 
+  /** Whether a cluster without users has refused. Its message ends with the command to run. */
+  static boolean isWithoutUsers(LockstepException failure) {
+    return failure.problem().text("cause", "").equals("no-users");
+  }
+
   public static CommandException of(LockstepException failure) {
     StringBuilder line = new StringBuilder(cause(failure));
     String remedy = remedy(failure.code());
-    // The refusal of a cluster without users ends with the command to run.
-    if (!remedy.isEmpty() && line.indexOf(ENDS_WITH_COMMAND) < 0) {
+    if (!remedy.isEmpty() && !isWithoutUsers(failure)) {
       line.append(". ").append(remedy);
-    }
-    // Not each such refusal has this advice, for example that of a node that is starting.
-    if (isWithoutLeader(failure) && line.indexOf("lockstep recover") < 0) {
-      line.append(". Start the voters that are down. ").append(RECOVERY);
     }
     if (failure.outcome() == Outcome.UNKNOWN) {
       line.append(". The change may have been applied: check that before you repeat it");
@@ -51,7 +49,7 @@ public final class Failures {
         failure.getMessage() == null ? failure.toString() : failure.getMessage());
   }
 
-  /** The messages of the server address users of curl, who also see the other fields. */
+  /** Says what is wrong, without a final period. */
   private static String cause(LockstepException failure) {
     Json needs = failure.problem().get("needs");
     if (failure.code().equals("forbidden") && needs.isObject()) {
@@ -66,8 +64,7 @@ public final class Failures {
     if (failure.code().equals("https-required")) {
       return "the node uses TLS";
     }
-    String message = failure.getMessage().replaceFirst("\\.$", "");
-    return failure.status() == 401 ? message.replaceFirst(": curl .*", "") : message;
+    return failure.getMessage().replaceFirst("\\.$", "");
   }
 
   private static int status(LockstepException failure) {
@@ -89,7 +86,7 @@ public final class Failures {
 
   private static String remedy(String code) {
     return switch (code) {
-      case "unauthenticated" -> "Give a token with --auth-token-file or LOCKSTEP_AUTH_TOKEN";
+      case "unauthenticated" -> "Give an auth token with --auth-token-file or LOCKSTEP_AUTH_TOKEN";
       case "certificate-required" -> "Give the folder of 'lockstep certs user' with --certs";
       case "https-required" -> "Begin the endpoints with https://, and give --certs";
       case "forbidden" -> "An administrator can add the permission with 'lockstep role put'";

@@ -109,7 +109,7 @@ final class Gateway {
       if (e.response().isPresent()) {
         throw refusal(method, e.response().get());
       }
-      throw failure(GatewayException.UNAVAILABLE, e.getMessage().replaceFirst("\\.$", ""));
+      throw failure(GatewayException.UNAVAILABLE, e.getMessage());
     }
   }
 

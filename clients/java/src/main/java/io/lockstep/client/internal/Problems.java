@@ -66,9 +66,6 @@ final class Problems {
       return "your user lacks the permission %s:%s%s: ask an administrator to grant it"
           .formatted(needs.text("on", ""), needs.text("may", ""), names);
     }
-    // The client manages the keys, so this advice means nothing to its user.
-    return problem
-        .text("detail", problem.text("title", problem.text("code")))
-        .replace("; a new attempt needs a new Idempotency-Key", "");
+    return problem.text("detail", problem.text("title", problem.text("code")));
   }
 }

@@ -98,6 +98,16 @@ class LogTest {
   }
 
   @Test
+  void refusalShowsTheDetailWithoutTheAdviceForHttp() {
+    String problem =
+        "{'code':'not-allowed','outcome':'not_applied','detail':'no','http_advice':'a header'}";
+    node.script = _ -> new Reply(422, problem.replace('\'', '"'), true);
+
+    assertEquals(
+        "no", assertThrows(LockstepException.class, client.lock("a")::tryAcquire).getMessage());
+  }
+
+  @Test
   void refusalNamesTheMissingPermission() {
     String problem =
         "{'code':'forbidden','outcome':'not_applied','detail':'see the field',"

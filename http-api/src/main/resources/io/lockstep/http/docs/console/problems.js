@@ -1,4 +1,4 @@
-// Rewords the errors that name parts of the HTTP API, for a user who sees only the console.
+// Describes errors in the words of the dialogs. It reads only their codes and fields, never the words of `detail`.
 import { duration, elapsed } from "./format.js";
 import { bytesOf, label } from "./names.js";
 
@@ -13,20 +13,21 @@ function permission(needs) {
 
 const outOfRange = ({ field, min_ms: min, max_ms: max }) => `${FIELDS[field] ?? field} must be from ${elapsed(min)} to ${duration(max)}`;
 
+/** Says which input of the dialog is wrong, because `detail` has the name that it has in the API. */
+function wrongInput({ detail, field, parameter }) {
+  const input = FIELDS[field ?? parameter];
+  return input ? `check ${input}: ${detail}` : detail;
+}
+
 const WORDS = {
-  forbidden: ({ detail, needs }) => (needs ? detail.replace("in the field 'needs'", () => permission(needs)) : detail),
-  "acl-denied": ({ detail }) => detail.replace(/send (its )?digest credentials in the header [\w-]+/, "enter digest credentials"),
+  forbidden: ({ cause, detail, needs }) => (needs && !cause ? `your user lacks the permission ${permission(needs)}: ask an administrator to grant it` : detail),
   "ttl-out-of-range": outOfRange,
   "duration-out-of-range": outOfRange,
-  "bad-duration": ({ detail, field }) => detail.replace(field, FIELDS[field] ?? field),
+  "bad-duration": ({ field }) => `${FIELDS[field] ?? field} is not a duration such as 15s or 1m30s: enter a number followed by ms, s, m, h or d`,
+  "bad-field": wrongInput,
+  "bad-parameter": wrongInput,
   "level-too-low": ({ needed }) => `this needs level ${needed} of the cluster: see lockstep upgrade`,
-  "quota-exceeded": ({ detail }) => detail.replace("quota_bytes", "its quota").replace("POST /v1/cluster/limits", "lockstep limits set"),
-  "name-not-found": ({ detail }) => detail.replace(/: check the name in GET .*/, ""),
-  "node-not-found": ({ detail }) => detail.replace(" in /v1/tree/changes", ""),
 };
 
 /** The text for the body of an error response. */
-export function describe(body) {
-  const text = Object.hasOwn(WORDS, body.code) ? WORDS[body.code](body) : body.detail;
-  return text?.replace(/^(?:field|parameter) '(\w+)'/, (words, field) => FIELDS[field] ?? words);
-}
+export const describe = (body) => (Object.hasOwn(WORDS, body.code) ? WORDS[body.code](body) : body.detail);

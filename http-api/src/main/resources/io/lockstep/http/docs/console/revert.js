@@ -52,14 +52,12 @@ function Preview({ preview, children }) {
 
 const FROM_BACKUP = ". For an earlier state, use lockstep kv revert --from-backup FILE";
 
-/** Reads a preview, and rewords the refusals that name parameters of the API. */
+/** Reads a preview. If the history is too short, the error says where it starts. */
 const readPreview = (target, beyondHistory = FROM_BACKUP) => get(target).catch((problem) => {
   if (problem.body.code === "compacted") {
     const start = point(problem.body.oldest_revision, roundedUp(problem.body.oldest_time));
     const advice = problem.body.oldest_revision > 1 ? beyondHistory : "";
     problem.message = `the history reaches back only to ${start}${advice}`;
-  } else if (problem.body.parameter === "to") {
-    problem.message = problem.message.replace(/^.*? is wrong: /, "");
   }
   throw problem;
 });

@@ -37,11 +37,11 @@ export function SignIn({ problem }) {
     }
     switchUser(value);
   };
-  // A node that ignores the token asks for the header that carries one.
+  // A node that ignores the auth token responds as if the request had none.
   const ignored = OF_CLUSTER.test(token.get())
     ? "the token did not reach the node: let the proxy pass on the credentials of its clients"
     : "the node did not accept this token: a JSON Web Token needs the option --jwt-issuer on the nodes";
-  const refusal = problem && token.get() && (problem.message.includes("Authorization: Bearer") ? ignored : problem.message);
+  const refusal = problem && token.get() && (problem.body.cause === "no-credentials" ? ignored : problem.message);
   const message = malformed ? MALFORMED : refusal;
   return html`
     <form class="card sign-in" onSubmit=${submit}>

@@ -52,6 +52,7 @@ class NewClusterAccessIT {
     http = new RawHttpClient(node.clientPort, ProcessCertificates.context().getSocketFactory());
     Response refusal = http.put("/v1/kv/a", "1");
     assertEquals(403, refusal.status());
+    assertEquals("no-users", refusal.json().path("cause").asText());
     String ofEtcd = http.post("/v3/kv/range", "{\"key\":\"YQ==\"}").text();
     assertTrue(ofEtcd.contains(refusal.json().path("detail").asText()), ofEtcd);
     ProcessCertificates.issueToUser(folder.resolve("user"), ProcessCertificates.USER);
@@ -74,7 +75,9 @@ class NewClusterAccessIT {
     administer("user", "put", "bob", "--roles", "root");
     administer("user", "delete", ProcessCertificates.USER);
     assertRefusesDamage(403);
-    assertTrue(http.get("/v1/kv/a").text().contains("there is no user 'test'"));
+    Response unknown = http.get("/v1/kv/a");
+    assertTrue(unknown.text().contains("there is no user 'test'"));
+    assertEquals("unknown-user", unknown.json().path("cause").asText());
   }
 
   @Test
