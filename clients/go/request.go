@@ -69,7 +69,7 @@ func (c *Client) Do(ctx context.Context, request Request) (*Response, error) {
 	response, err := c.send(ctx, &call{Request: request, repeatable: keyless.MatchString(request.Method + " " + request.target())})
 	// Among several guards, the renewals find the lost one.
 	if held := request.IfHeld; len(held) == 1 && details(err).Code == "stale-token" && !held[0].released.Load() {
-		held[0].keeper.end("the cluster has refused a write with its token")
+		held[0].keeper.end("the cluster has refused a write with its fencing token")
 	}
 	return response, err
 }

@@ -73,7 +73,8 @@ function readPem(file: string): string {
 /** The file has the token, or the response of the API that created it. */
 function readToken(file: string): string {
   // The message has no path, which may be a token in the wrong variable.
-  if (!existsSync(file)) throw new TypeError(`${TOKEN_FILE} names no file. Give the token's file.`);
+  if (!existsSync(file))
+    throw new TypeError(`${TOKEN_FILE} names no file. Give the auth token's file.`);
   const text = readFileSync(file, "utf8").trim();
   if (text.includes("\0") || text.includes("\ufffd")) {
     throw new TypeError(`${TOKEN_FILE}: ${file} is not text in UTF-8. Save it as UTF-8.`);
@@ -86,5 +87,5 @@ function readToken(file: string): string {
 
 function checkToken(setting: string, token: unknown): string {
   if (typeof token === "string" && /^[!-~]+$/.test(token.trim())) return token.trim();
-  throw new TypeError(`${setting} is not one word of ASCII. Give only the token.`);
+  throw new TypeError(`${setting} is not one word of ASCII. Give only the auth token.`);
 }

@@ -99,7 +99,7 @@ export async function write(transport: Transport, request: Request, options: Wri
   } catch (error) {
     // Among several guards, the renewals find the lost one.
     if (hasCode(error, "stale-token") && guards.length === 1) {
-      guards[0]?.keeper.lose("the cluster has refused a write with its token.");
+      guards[0]?.keeper.lose("the cluster has refused a write with its fencing token.");
     }
     throw error;
   }

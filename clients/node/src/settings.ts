@@ -91,7 +91,7 @@ export function variable(name: string): string | undefined {
 function parseEndpoint(text: string, scheme: string): URL {
   const setting = "endpoints or LOCKSTEP_ENDPOINTS";
   if (text.includes("@")) {
-    throw new TypeError(`${setting} has a user or password. Remove it, and use a token.`);
+    throw new TypeError(`${setting} has a user or password. Remove it, and use an auth token.`);
   }
   const url = text.includes("://") ? text : `${scheme}://${text}`;
   if (!/^https?:\/\/[^/?#]+\/?$/i.test(url) || !URL.canParse(url) || new URL(url).port === "0") {

@@ -81,7 +81,7 @@ test("a token file is read in each format, and survives an empty one", (t) => {
     writeFileSync(file, content);
     const credentials = new Credentials(undefined, file);
     writeFileSync(file, "");
-    assert.throws(() => credentials.read(), /Give only the token/);
+    assert.throws(() => credentials.read(), /Give only the auth token/);
     assert.equal(credentials.token, "ab");
   }
 });

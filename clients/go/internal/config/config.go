@@ -106,7 +106,7 @@ func (c Config) parseEndpoint(text string) (*url.URL, error) {
 	invalid := fmt.Errorf("the URL %q is invalid: write http[s]://HOST:PORT", text)
 	switch {
 	case strings.Contains(text, "@"):
-		return nil, errors.New("a URL has a user or password: remove it, and use a token")
+		return nil, errors.New("a URL has a user or password: remove it, and use an auth token")
 	case strings.Contains(text, "://"):
 	case c.Certificates != "", c.Token+c.TokenFile != "" && !loopback.MatchString(strings.ToLower(text)):
 		text = "https://" + text

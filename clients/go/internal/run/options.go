@@ -52,7 +52,7 @@ var options = []option{
 	{"--endpoints", "URLS", "", "The URLs of the nodes, separated by commas."},
 	{"--socket", "FILE", "", "The admin.sock of a node. It replaces the endpoints."},
 	{"--certs", "DIR", "", "The folder that 'lockstep certs user' wrote."},
-	{"--auth-token-file", "FILE", "", "A file with the token of a user."},
+	{"--auth-token-file", "FILE", "", "A file with the auth token of a user."},
 	{"--timeout", "DURATION", "", "The time for one request with all its retries (default 10s)."},
 	{"--client-config", "FILE", "", "The file of settings."},
 	{"--output", "FORMAT", "", "Or -o. table or json. It has no effect here."},

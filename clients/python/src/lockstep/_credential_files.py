@@ -15,7 +15,7 @@ def parse_token(setting: str, text: object) -> str:
     if not isinstance(text, str):
         raise TypeError(f"{setting} is of the type {type(text).__name__}. Give a str.")
     if not re.fullmatch("[!-~]+", trim(text)):
-        raise ValueError(f"{setting} is not one word of ASCII. Give only the token.")
+        raise ValueError(f"{setting} is not one word of ASCII. Give only the auth token.")
     return trim(text)
 
 
@@ -33,7 +33,9 @@ class TokenFile:
             with self.path.open("rb") as file:
                 content = file.read(_TOKEN_BYTES_MAX)
         except OSError as error:
-            message = f"cannot read the file ({error.strerror}). Give the path of the token file."
+            message = (
+                f"cannot read the file ({error.strerror}). Give the path of the auth token file."
+            )
             raise ValueError(f"{self._setting}: {message}") from None
         text = trim(content.decode(errors="replace"))
         if "\0" in text or "\ufffd" in text:

@@ -59,7 +59,7 @@ class CredentialSource:
         if token.lacks_thread:
             raise no_resources("start a thread for the callable in `token`", "threads or processes")
         fault = f"raised {type(token.error).__name__}" if token.error else "did not return in time"
-        message = f"The callable in `token` {fault}. Make it return a token."
+        message = f"The callable in `token` {fault}. Make it return an auth token."
         raise LockstepError("unauthenticated", message) from token.error
 
     def reload(self, rejected: set[Credentials], deadline: Deadline) -> None:
@@ -78,7 +78,7 @@ class CredentialSource:
     def _supplied(self, supplier: Callable[[], str]) -> Cached[str]:
         def failed(error: Exception) -> None:
             # The text of the program's exception may contain a secret.
-            message = "The callable in `token` raised %s. The client keeps its last token."
+            message = "The callable in `token` raised %s. The client keeps its last auth token."
             self._log.warning(message, type(error).__name__)
 
         return Cached(lambda: parse_token("The result of `token`", supplier()), failed)

@@ -281,7 +281,7 @@ def report_refusal(grants: tuple[Guard, ...], error: LockstepError) -> None:
     refused = [g for g in suspects.values() if len(suspects) == 1 or _is_named_in(error, g)]
     # The refusal does not distinguish shared holders with one token. Their renewals do.
     if len(refused) == 1 and (acquired := refused[0]._acquired).target.kind != "shard":
-        acquired.timer.lose("the cluster has refused a write with its token (stale-token).")
+        acquired.timer.lose("the cluster has refused a write with its fencing token (stale-token).")
 
 
 def _is_named_in(refusal: LockstepError, grant: Guard) -> bool:

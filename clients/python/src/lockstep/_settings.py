@@ -116,7 +116,9 @@ def _token(
 
 def _endpoint(setting: str, text: str, *, has_tls: bool, has_token: bool) -> Endpoint:
     if "@" in text:
-        raise ValueError(f"{setting} contains a user or password. Remove it, and use a token.")
+        raise ValueError(
+            f"{setting} contains a user or password. Remove it, and use an auth token."
+        )
     scheme = "https" if has_tls or (has_token and not _LOOPBACK.fullmatch(text)) else "http"
     url = text if "://" in text else f"{scheme}://{text}"
     invalid = ValueError(f"{setting} has the invalid URL {text!r}. Write http[s]://HOST:PORT.")

@@ -41,7 +41,7 @@ final class ManualCommand extends BaseCommand {
       The defaults of the options with these names. They have priority over the file of settings.
       .TP
       .B LOCKSTEP_AUTH_TOKEN
-      The token of a user.
+      The auth token of a user.
       .TP
       .B NO_COLOR
       Turns colours off.

@@ -30,11 +30,11 @@ public record Caller(
 
   /** A client with a token that this node does not know. */
   public static final Caller UNKNOWN =
-      refused("the token is unknown, revoked or expired: ask an administrator for a new one");
+      refused("the auth token is unknown, revoked or expired: ask an administrator for a new one");
 
   /** A client with a token of the external issuer, whose keys this node lacks so far. */
   public static final Caller UNVERIFIED =
-      refused("this node has not read the keys of the token's issuer yet");
+      refused("this node has not read the keys of the auth token's issuer yet");
 
   /** A client whose token this node refuses for {@code reason}. */
   public static Caller refused(String reason) {

@@ -63,7 +63,7 @@ public final class Permissions {
       return caller.tokenRefusal();
     }
     if (caller.untilMillis() != Long.MAX_VALUE && caller.isExpiredAt(coordinator.wallMillis())) {
-      return "the token has expired: get a new one from its issuer";
+      return "the auth token has expired: get a new one from its issuer";
     }
     Principal principal = caller.principal();
     return principal.token().isEmpty()

@@ -44,7 +44,7 @@ public final class RemovedMembers {
           "the member "
               + name
               + " was removed, so its certificate has no rights. To add this id again, start its"
-              + " node with --join-token-file and an administrator's token");
+              + " node with --join-token-file and an administrator's auth token");
     }
     return client;
   }

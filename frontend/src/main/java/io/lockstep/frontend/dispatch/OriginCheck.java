@@ -60,8 +60,8 @@ public final class OriginCheck {
   /** The error if {@link #admitsHost} is false. */
   static ProblemException foreignHost() {
     return refusal(
-        "the header Host does not name this node, so a web page may have sent the request: use"
-            + " the node's address, send a token, or start the node with --allow-origin and the"
+        "the header Host does not name this node, so a web page may have sent the request: use the"
+            + " node's address, send an auth token, or start the node with --allow-origin and the"
             + " URL that you use");
   }
 

@@ -55,7 +55,10 @@ public final class GuardHeaders {
         }
       }
       if (guards.size() > GUARDS_MAX) {
-        String error = "exceeds the limit of " + GUARDS_MAX + " guards in one request: send fewer";
+        String error =
+            "exceeds the limit of "
+                + GUARDS_MAX
+                + " conditions such as If-Lock in one request: send fewer";
         throw new ProblemException(bad(kind, error).with("limit", GUARDS_MAX));
       }
     }

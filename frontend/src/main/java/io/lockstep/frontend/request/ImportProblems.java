@@ -37,7 +37,7 @@ public final class ImportProblems {
       case BAD_ACL ->
           "has an ACL that Lockstep cannot hold: it takes 1 to 256 valid entries of the schemes"
               + " world, digest, ip, x509 and sasl, with ids of up to 1 KiB";
-      case BAD_STAT -> "has negative or contradicting numbers in its Stat: create the node again";
+      case BAD_STAT -> "has negative or contradicting numbers in its Stat: create the znode again";
       case TOO_LARGE -> "has more data than --zookeeper-request-max allows: 1 MiB by default";
       case FUTURE_ZXID -> "has a zxid above the revision: raise the revision of the cluster first";
     };

@@ -32,24 +32,8 @@ public final class LockProblems {
                   "the grant expired, was revoked or was released by force: stop the protected"
                       + " work, then acquire again")
               .with("token", lost.token());
-      case Failure.GrantForgotten(HolderInfo holder) -> {
-        Problem problem =
-            Problem.of(
-                    ProblemCode.GRANT_FORGOTTEN,
-                    "this fencing token or lease does not hold the lock. The cluster remembers only"
-                        + " the last 16 ended grants, so it cannot tell whether this grant was"
-                        + " released or lost: treat it as lost")
-                .withHttpAdvice(
-                    "send an Idempotency-Key with a release, so that a retry gets the original"
-                        + " response");
-        yield holder == null ? problem : withHolder(problem, holder);
-      }
-      case Failure.AmbiguousToken ambiguous ->
-          Problem.of(
-                  ProblemCode.AMBIGUOUS_TOKEN,
-                  "several holders share this fencing token: name the holder's lease instead")
-              .withHttpAdvice("send \"lease\" in place of \"token\"")
-              .with("token", ambiguous.token());
+      case Failure.GrantForgotten(HolderInfo holder) -> forgotten(holder);
+      case Failure.AmbiguousToken ambiguous -> ofAmbiguous(ambiguous);
       case Failure.CandidateNotFound none ->
           Problem.of(
                   ProblemCode.CANDIDATE_NOT_FOUND,
@@ -142,6 +126,28 @@ public final class LockProblems {
   /** Adds the name of the lock that the problem is about, when several were requested. */
   private static Problem named(LockName name, Problem problem) {
     return problem.with("name", name.text().utf8());
+  }
+
+  private static Problem forgotten(@Nullable HolderInfo holder) {
+
+    Problem problem =
+        Problem.of(
+                ProblemCode.GRANT_FORGOTTEN,
+                "this fencing token or lease does not hold the lock. The cluster remembers only"
+                    + " the last 16 ended grants, so it cannot tell whether this grant was"
+                    + " released or lost: treat it as lost")
+            .withHttpAdvice(
+                "send an Idempotency-Key with a release, so that a retry gets the original"
+                    + " response");
+    return holder == null ? problem : withHolder(problem, holder);
+  }
+
+  private static Problem ofAmbiguous(Failure.AmbiguousToken ambiguous) {
+    return Problem.of(
+            ProblemCode.AMBIGUOUS_TOKEN,
+            "several holders share this fencing token: name the holder's lease instead")
+        .withHttpAdvice("send \"lease\" in place of \"token\"")
+        .with("token", ambiguous.token());
   }
 
   private static Problem ofMode(LockMode mode) {

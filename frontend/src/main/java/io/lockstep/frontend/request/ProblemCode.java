@@ -38,19 +38,19 @@ public enum ProblemCode {
   CERTIFICATE_REQUIRED(
       401,
       "Client certificate required",
-      "The request needs a client certificate issued by the CA of this cluster, or a token: curl"
-          + " --cacert ca.crt --cert tls.crt --key tls.key"),
+      "The request needs a client certificate issued by the CA of this cluster, or an auth token:"
+          + " curl --cacert ca.crt --cert tls.crt --key tls.key"),
   UNAUTHENTICATED(
       401,
       "Not authenticated",
-      "Permissions are enforced, and the request has no valid credentials. Send a token in the"
-          + " header Authorization, or use a client certificate."),
+      "Permissions are enforced, and the request has no valid credentials. Send an auth token in"
+          + " the header Authorization, or use a client certificate."),
   FORBIDDEN(
       403, "Forbidden", "The client's user has no role with the permission in the field needs."),
   ACL_DENIED(
       403,
       "Denied by an ACL",
-      "The ACL of a node in ZooKeeper's tree names none of the client's identities. Send digest"
+      "The ACL of a znode in ZooKeeper's tree names none of the client's identities. Send digest"
           + " credentials in the header Lockstep-Digest."),
   CROSS_ORIGIN(
       403,
@@ -70,10 +70,10 @@ public enum ProblemCode {
   NAME_NOT_FOUND(404, "Name not found", "Nothing is stored under this name."),
   GROUP_NOT_FOUND(404, "Group not found", "No group of shards has this name."),
   WORKER_NOT_FOUND(404, "Worker not found", "The group has no worker with this name or lease."),
-  NODE_NOT_FOUND(404, "Node not found", "ZooKeeper's tree has no node with this path."),
+  NODE_NOT_FOUND(404, "Znode not found", "ZooKeeper's tree has no znode with this path."),
   SESSION_NOT_FOUND(
       404,
-      "Session not found",
+      "ZooKeeper session not found",
       "The session of a ZooKeeper client has ended, or has never existed."),
   MEMBER_NOT_FOUND(404, "Member not found", "The cluster has no such member."),
   REQUEST_NOT_FOUND(
@@ -101,14 +101,14 @@ public enum ProblemCode {
   GRANT_FORGOTTEN(
       409,
       "Grant forgotten",
-      "This token or lease does not hold the lock. Only the last 16 ended grants are kept, so it is"
-          + " unknown whether this grant was released or lost. Send an Idempotency-Key with a"
-          + " release, so that a retry gets the original answer."),
+      "This fencing token or lease does not hold the lock. Only the last 16 ended grants are kept,"
+          + " so it is unknown whether this grant was released or lost. Send an idempotency key"
+          + " with a release, so that a retry gets the original answer."),
   AMBIGUOUS_TOKEN(
       409,
-      "Ambiguous token",
+      "Ambiguous fencing token",
       "Several leases were granted the shared lock or permits at one revision, and share this"
-          + " token: send the lease instead."),
+          + " fencing token: send the lease instead."),
   MODE_CONFLICT(
       409,
       "Mode conflict",
@@ -152,8 +152,8 @@ public enum ProblemCode {
   SEQUENCE_WAITING(
       409,
       "Sequence waiting",
-      "After a restore, the sequence cannot leap within its maximum. It gives no ids until an"
-          + " administrator forces its next id."),
+      "After a restore, the sequence must skip ahead, but that would pass its maximum. It gives no"
+          + " ids until an administrator forces its next id."),
   SEQUENCE_BOUND(
       409,
       "Sequence bound",
@@ -207,17 +207,18 @@ public enum ProblemCode {
       409,
       "Not caught up",
       "The learner has not replicated the leader's log yet, so it cannot become a voter."),
-  NODE_EXISTS(409, "Node exists", "ZooKeeper's tree already has a node with this path."),
-  NODE_CHANGED(409, "Node changed", "The node has another version, or is newer than the preview."),
-  NODE_NOT_EMPTY(409, "Node not empty", "The node has children. Delete the subtree instead."),
+  NODE_EXISTS(409, "Znode exists", "ZooKeeper's tree already has a znode with this path."),
+  NODE_CHANGED(
+      409, "Znode changed", "The znode has another version, or is newer than the preview."),
+  NODE_NOT_EMPTY(409, "Znode not empty", "The znode has children. Delete the subtree instead."),
   NODE_EPHEMERAL(
       409,
-      "Ephemeral node",
-      "Only its session can change an ephemeral node, and it takes no children."),
+      "Ephemeral znode",
+      "Only its ZooKeeper session can change an ephemeral znode, and it takes no children."),
   IMPORT_REFUSED(
       409,
       "Import refused",
-      "A node of the import is invalid, or differs from the tree. No node was written."),
+      "A znode of the import is invalid, or differs from the tree. No znode was written."),
   LEVEL_TOO_LOW(
       409,
       "Level too low",
@@ -243,9 +244,9 @@ public enum ProblemCode {
   KEY_MISSING(412, "Key missing", "The condition requires that the key exists."),
   STALE_TOKEN(
       412,
-      "Stale token",
-      "The grant in If-Lock or another guard is not held with the given token; or,"
-          + " with status 409, the fence has accepted a newer token."),
+      "Stale fencing token",
+      "The grant in If-Lock or a similar header is not held with the given fencing token. With"
+          + " status 409, the fence has accepted a newer fencing token."),
   BODY_TOO_LARGE(413, "Body too large", "The request's body is over the limit."),
   VALUE_TOO_LARGE(413, "Value too large", "The value is over the limit."),
   TARGET_TOO_LONG(414, "Request target too long", "The request line is over the limit."),
@@ -293,8 +294,8 @@ public enum ProblemCode {
   REQUEST_SUPERSEDED(
       422,
       "Request superseded",
-      "The session in the idempotency key has already sent a request with a higher number. This"
-          + " attempt was not applied, but an earlier one may have been."),
+      "The client session in the idempotency key has already sent a request with a higher number."
+          + " This attempt was not applied, but an earlier one may have been."),
   NOT_ALLOWED(
       422,
       "Not allowed",
@@ -329,7 +330,7 @@ public enum ProblemCode {
       429,
       "Answers full",
       "The table of stored answers is full, and all of them are too recent to delete. Requests with"
-          + " an Idempotency-Key are refused for now."),
+          + " an idempotency key are refused for now."),
   PREFIX_QUOTA_EXCEEDED(
       429,
       "Prefix quota exceeded",
@@ -373,8 +374,8 @@ public enum ProblemCode {
   OUTCOME_UNKNOWN(
       504,
       "Outcome unknown",
-      "The request was not confirmed in time, and may or may not take effect. With an"
-          + " Idempotency-Key it is safe to repeat."),
+      "The request was not confirmed in time, and may or may not take effect. With an idempotency"
+          + " key it is safe to repeat."),
   QUOTA_EXCEEDED(
       507, "Quota exceeded", "The state has reached quota_bytes; deletes and releases still work."),
   NO_SPACE(

@@ -119,7 +119,7 @@ public final class Problems {
       return problem
           .withoutRetry()
           .withHttpAdvice(
-              "this is the stored response to the first attempt: a new attempt needs a new"
+              "this is the stored answer to the first attempt: a new attempt needs a new"
                   + " Idempotency-Key");
     }
     return problem.retryable()
@@ -155,8 +155,7 @@ public final class Problems {
       case Failure.ConditionFailed failed -> ofCondition(failed, condition);
       case Failure.EditRefused(TreeError error) -> TreeProblems.of(error);
       case Failure.ImportRefused refused -> ImportProblems.of(refused);
-      case Failure.SessionRefused _ ->
-          Problem.of(ProblemCode.SESSION_NOT_FOUND, "the session has ended, or has never existed");
+      case Failure.SessionRefused _ -> sessionNotFound();
       case Failure.KeyWithoutLease none ->
           Problem.of(ProblemCode.KEY_WITHOUT_LEASE, "the key has no lease, and never expires");
       case Failure.LeaseNotFound none ->
@@ -296,6 +295,11 @@ public final class Problems {
             "all " + full.limit() + " slots for stored answers are in use: retry later")
         .with("limit", full.limit())
         .retryAfter(jittered());
+  }
+
+  private static Problem sessionNotFound() {
+    return Problem.of(
+        ProblemCode.SESSION_NOT_FOUND, "the ZooKeeper session has ended, or has never existed");
   }
 
   private static Problem noLeaseToKeep() {

@@ -82,7 +82,7 @@ public final class Authenticator {
       case TokenVerifier.Verified(String user, long untilMillis) ->
           Principal.isValidName(user) && !user.equals(Principal.NODES)
               ? new Caller(new Principal(user, ""), "jwt", null, untilMillis)
-              : Caller.refused("the token is valid, but " + notAUser(user));
+              : Caller.refused("the auth token is valid, but " + notAUser(user));
     };
   }
 

@@ -176,8 +176,8 @@ public record HttpOptions(
     return List.of(
         "client port "
             + address
-            + " has no TLS: anyone on this network can read data and tokens in transit."
-            + " Set --tls DIR");
+            + " has no TLS: anyone on this network can read data and auth tokens in transit. Set"
+            + " --tls DIR");
   }
 
   /** Whether the port has no TLS and listens only on loopback. May look up a name. */

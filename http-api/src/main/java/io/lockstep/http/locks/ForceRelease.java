@@ -60,9 +60,10 @@ final class ForceRelease {
     if (token == 0 && lease == null && key == null) {
       throw Query.bad(
           "force",
-          "needs token or lease, or the header Idempotency-Key, because a repeated request would"
-              + " end the grant of the next holder. GET on this path shows the token. To end a lock"
-              + " delay, or the grants of all holders, send the header");
+          "needs the parameter token or lease, or the header Idempotency-Key, because a repeated"
+              + " request would end the grant of the next holder. GET on this path shows the"
+              + " fencing token. To end a lock delay, or the grants of all holders, send the"
+              + " header");
     }
     exchange
         .access()

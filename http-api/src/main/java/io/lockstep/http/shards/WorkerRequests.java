@@ -106,7 +106,7 @@ public record WorkerRequests(
     List<JsonBody> items = json.objects("shards", ShardLimits.RELEASES_MAX);
     json.finish();
     if (items == null || items.isEmpty()) {
-      throw json.refuse("shards", "must list at least one shard with its token");
+      throw json.refuse("shards", "must list at least one shard with its fencing token");
     }
     List<T> shards = new ArrayList<>(items.size());
     for (JsonBody item : items) {

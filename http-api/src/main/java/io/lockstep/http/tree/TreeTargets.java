@@ -25,7 +25,7 @@ final class TreeTargets {
     if (!Utf8.valid(rest) || !ZnodePaths.isValid(path)) {
       throw new ProblemException(
           ProblemCode.BAD_TARGET,
-          "no node can have this path: a path has at most "
+          "no znode can have this path: a path has at most "
               + TreeLimits.PATH_BYTES_MAX
               + " bytes of UTF-8, no final slash, no empty name, no name . or .., and no character"
               + " that ZooKeeper forbids");
@@ -43,7 +43,7 @@ final class TreeTargets {
     if (!SESSION.matcher(text.strip()).matches()) {
       throw new ProblemException(
           ProblemCode.BAD_TARGET,
-          "the id of a session is 0x and up to 16 hexadecimal digits, as in 0x1a2f");
+          "the id of a ZooKeeper session is 0x and up to 16 hexadecimal digits, as in 0x1a2f");
     }
     return Long.parseUnsignedLong(text.strip().substring(2), 16);
   }

@@ -72,7 +72,7 @@ public final class ZnodeEditRequests {
         parent = ZnodePaths.parentOf(parent)) {
       if (steps.size() == NEW_PARENTS_MAX) {
         throw FieldProblems.bad(
-            "parents", "creates at most " + NEW_PARENTS_MAX + " nodes: create an ancestor first");
+            "parents", "creates at most " + NEW_PARENTS_MAX + " znodes: create an ancestor first");
       }
       steps.addFirst(
           new TreeStep.Create(parent, Bytes.EMPTY, Acl.OPEN.entries(), TreeStep.Create.PERSISTENT));

@@ -29,7 +29,7 @@ record IssueBody(String label, long ttlMillis, List<String> roles) {
     }
     if (json.has("ttl") && (ttl < 1 || ttl >= FieldCodec.MILLIS_MAX)) {
       throw FieldProblems.bad(
-          "ttl", "must be from 1ms to 12000d; omit it for a token that never expires");
+          "ttl", "must be from 1ms to 12000d; omit it for an auth token that never expires");
     }
     if (roles != null && roles.isEmpty()) {
       throw FieldProblems.bad(

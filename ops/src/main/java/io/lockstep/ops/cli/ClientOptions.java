@@ -24,7 +24,7 @@ final class ClientOptions {
       paramLabel = "HOST:PORT",
       description =
           "A further address for HTTP and etcd's API, without TLS. Administration and backups need"
-              + " a token there in every mode (default: none).")
+              + " an auth token there in every mode (default: none).")
   private String plain = "";
 
   @Option(

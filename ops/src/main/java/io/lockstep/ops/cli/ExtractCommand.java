@@ -95,7 +95,7 @@ public final class ExtractCommand implements Callable<Integer> {
 
     if (prefix.isEmpty() && state.tree().ownNodes() > 0) {
       PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
-      err.println("lockstep: the backup also has nodes of ZooKeeper's tree: --tree / prints them");
+      err.println("lockstep: the backup also has znodes of ZooKeeper's tree: --tree / prints them");
       err.flush();
     }
   }

@@ -18,7 +18,8 @@ final class IssuerOptions {
       names = "--jwt-audience",
       defaultValue = "",
       paramLabel = "NAME",
-      description = "The audience that these tokens must have; required with --jwt-issuer.")
+      description =
+          "The audience that these JSON Web Tokens must have; required with --jwt-issuer.")
   private String jwtAudience = "";
 
   @Option(

@@ -54,8 +54,8 @@ final class MemberOptions {
       defaultValue = "",
       paramLabel = "FILE",
       description =
-          "A file with the token for --join, if the cluster enforces permissions and has no TLS."
-              + " The token needs the permissions read and admin on cluster.")
+          "A file with the auth token for --join, if the cluster enforces permissions and has no"
+              + " TLS. Its user needs the permissions read and admin on cluster.")
   private String joinTokenFile = "";
 
   @Option(

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
     resourceBundle = NewClusterOptions.TEXTS,
     description = {
       "Creates the data directory for the first node of a new cluster from a backup.",
-      "The cluster gets a new id. Its revisions, tokens and ids follow from this machine's",
+      "The cluster gets a new id. Its revisions, fencing tokens and ids follow from this machine's",
       "clock, so they begin above those of the old cluster and of earlier restores. Start the",
       "node with only itself in --cluster. Start the other nodes with empty directories and --join."
     },
@@ -79,7 +79,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--without-tokens",
-      description = "Drops all user tokens, because some may have been revoked after the backup.")
+      description = "Drops all auth tokens, because some may have been revoked after the backup.")
   private boolean withoutTokens;
 
   @Option(

@@ -55,7 +55,7 @@ final class ZooKeeperOptions {
       names = "--zookeeper-local-reads",
       description =
           "Answers the reads of ZooKeeper's clients from this node's own state, as ZooKeeper does."
-              + " A client calls sync to see all writes of other sessions.")
+              + " A client calls sync to see all writes of other ZooKeeper sessions.")
   private boolean localReads;
 
   @Option(

@@ -30,7 +30,7 @@ public final class JoinToken {
   public static Path file(String text) {
     if (TOKEN.matcher(text).find()) {
       throw new IllegalArgumentException(
-          OPTION + " takes the path of a file, not the token itself: write the token to a file");
+          OPTION + " takes the path of a file, not the auth token itself: write it to a file");
     }
     return DataFolder.named(OPTION, text);
   }
@@ -45,7 +45,7 @@ public final class JoinToken {
       Matcher field = IN_JSON.matcher(text);
       if (!field.find()) {
         throw refused(
-            file, "holds JSON without the field \"token\": check that the token was issued");
+            file, "holds JSON without the field \"token\": check that the auth token was issued");
       }
       text = field.group(1);
     }
@@ -59,7 +59,7 @@ public final class JoinToken {
 
   private static String text(Path file) throws StartupException {
     if (Files.isDirectory(file)) {
-      throw refused(file, "is a folder: name the file in it that holds the token");
+      throw refused(file, "is a folder: name the file in it that holds the auth token");
     }
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
@@ -69,30 +69,30 @@ public final class JoinToken {
           ExitCode.USAGE, OPTION + ": cannot read " + ErrorMessage.of(unreadable), unreadable);
     }
     if (bytes.length > BYTES_MAX) {
-      throw refused(file, "has more than " + BYTES_MAX + " bytes, too many for a token");
+      throw refused(file, "has more than " + BYTES_MAX + " bytes, too many for an auth token");
     }
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
   private static String fault(String text) {
     if (text.isEmpty()) {
-      return "is empty: write the token to it";
+      return "is empty: write the auth token to it";
     }
     if (text.startsWith("-----BEGIN")) {
-      return "holds a certificate or a key, not a token: certificates belong in --tls";
+      return "holds a certificate or a key, not an auth token: certificates belong in --tls";
     }
     if (!text.matches("[ -~\\s]*")) {
-      return "holds characters that no token has: save the token as plain text in UTF-8";
+      return "holds characters that no auth token has: save it as plain text in UTF-8";
     }
     if (text.lines().count() > 1) {
-      return "has more than one line: write only the token to it, without line breaks";
+      return "has more than one line: write only the auth token to it, without line breaks";
     }
     if (TOKEN.matcher(text).find() && !text.matches("(lockstep_|eyJ)[\\w.=-]*")) {
-      return "holds other text beside the token: write only the token to it";
+      return "holds other text beside the auth token: write only the auth token to it";
     }
     return text.startsWith("lockstep_") || text.startsWith("eyJ")
-        ? "holds a token that is cut off or changed: copy it again"
-        : "holds no token: a token begins with lockstep_, or is a JSON Web Token";
+        ? "holds an auth token that is cut off or changed: copy it again"
+        : "holds no auth token: an auth token begins with lockstep_, or is a JSON Web Token";
   }
 
   private static StartupException refused(Path file, String cause) {

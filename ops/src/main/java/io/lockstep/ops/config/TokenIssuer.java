@@ -23,7 +23,7 @@ public record TokenIssuer(String issuer, String audience, String keys, String cl
   public TokenIssuer {
     if (audience.isBlank()) {
       throw new IllegalArgumentException(
-          "--jwt-issuer needs --jwt-audience: a name that only the tokens for this cluster"
+          "--jwt-issuer needs --jwt-audience: a name that only the auth tokens for this cluster"
               + " contain");
     }
     if (keys.isBlank() && !isUrl(issuer)) {

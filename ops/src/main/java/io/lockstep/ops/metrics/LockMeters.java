@@ -83,7 +83,9 @@ public final class LockMeters implements KvStateMachine.Listener {
             prefixes,
             tags ->
                 Counter.builder("lockstep.guard.refusals")
-                    .description("Writes refused because the grant of their guard had ended")
+                    .description(
+                        "Writes refused because the grant in their condition, such as If-Lock, had"
+                            + " ended")
                     .tags(tags)
                     .register(registry));
   }

@@ -17,11 +17,14 @@ public final class TreeMeters {
   /** Registers the metrics of the replicated tree, which every node has. */
   public static void bind(NodeMetrics metrics, Supplier<KvView> views) {
     Supplier<Tree.Totals> totals = () -> views.get().treeTotals();
-    metrics.gauge("lockstep.tree.nodes", "Nodes of ZooKeeper's tree", totals, Tree.Totals::nodes);
+    metrics.gauge("lockstep.tree.nodes", "Znodes of ZooKeeper's tree", totals, Tree.Totals::nodes);
     metrics.gauge(
-        "lockstep.tree.ephemeral.nodes", "Nodes of sessions", totals, Tree.Totals::ephemerals);
+        "lockstep.tree.ephemeral.nodes",
+        "Ephemeral znodes, which belong to ZooKeeper sessions",
+        totals,
+        Tree.Totals::ephemerals);
     metrics.gauge(
-        "lockstep.tree.data.bytes", "The data of all nodes", totals, Tree.Totals::dataBytes);
+        "lockstep.tree.data.bytes", "The data of all znodes", totals, Tree.Totals::dataBytes);
     metrics.gauge(
         "lockstep.tree.sessions",
         "Sessions of ZooKeeper's clients in the whole cluster",

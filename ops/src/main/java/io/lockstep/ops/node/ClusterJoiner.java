@@ -225,7 +225,7 @@ final class ClusterJoiner {
   }
 
   private String remedy(String code) {
-    String needed = "a token with the permissions read and admin on cluster";
+    String needed = "an auth token with the permissions read and admin on cluster";
     if (code.equals("certificate-required") && config.tls() == null) {
       return ". Start this node with --tls";
     }

@@ -20,20 +20,20 @@ final class JwtClaims {
   /** Returns the user of the token, or a refusal that names the first wrong claim. */
   static Verdict check(Map<String, Object> claims, TokenIssuer issuer, long nowMillis) {
     if (!issuer.issuer().equals(claims.get("iss"))) {
-      return wrong("iss", "must be '" + issuer.issuer() + "': get a token from that issuer");
+      return wrong("iss", "must be '" + issuer.issuer() + "': get an auth token from that issuer");
     }
     Object audience = claims.get("aud");
     if (!issuer.audience().equals(audience)
         && !(audience instanceof List<?> several && several.contains(issuer.audience()))) {
       return wrong(
-          "aud", "must contain '" + issuer.audience() + "': get a token for that audience");
+          "aud", "must contain '" + issuer.audience() + "': get an auth token for that audience");
     }
     if (!(claims.get("exp") instanceof Number expiry)) {
-      return wrong("exp", "is missing or not a number: get a token that expires");
+      return wrong("exp", "is missing or not a number: get an auth token that expires");
     }
     long untilMillis = millis(expiry, CLOCK_SKEW_SECONDS);
     if (untilMillis <= nowMillis) {
-      return wrong("exp", "is in the past: get a new token");
+      return wrong("exp", "is in the past: get a new auth token");
     }
     Object start = claims.get("nbf");
     if (start != null
@@ -51,7 +51,8 @@ final class JwtClaims {
     }
     String user = value.toString();
     if (user.equals(Principal.NODES)) {
-      return wrong(claim, "is the reserved name '" + user + "': get a token for another user");
+      return wrong(
+          claim, "is the reserved name '" + user + "': get an auth token for another user");
     }
     if (!Principal.isValidName(user)) {
       return wrong(
@@ -70,6 +71,6 @@ final class JwtClaims {
   }
 
   private static Refused wrong(String claim, String fault) {
-    return new Refused("the token's claim '" + claim + "' " + fault);
+    return new Refused("the auth token's claim '" + claim + "' " + fault);
   }
 }

@@ -203,15 +203,16 @@ final class JwtVerifier implements TokenVerifier {
     List<JWK> candidates = JwtSignatures.candidates(token.getHeader(), usable);
     if (candidates.isEmpty()) {
       return new Refused(
-          "no key of the issuer matches the token's headers 'kid' and 'alg': get a token from "
+          "no key of the issuer matches the auth token's headers 'kid' and 'alg': get an auth token"
+              + " from "
               + issuer.issuer());
     }
     if (candidates.stream().noneMatch(key -> JwtSignatures.isSignedBy(token, key))) {
-      return new Refused("the token's signature is wrong: send the token as it was issued");
+      return new Refused("the auth token's signature is wrong: send it as it was issued");
     }
     Map<String, Object> claims = token.getPayload().toJSONObject();
     return claims == null
-        ? new Refused("the token's payload is not a JSON object: send a JSON Web Token")
+        ? new Refused("the auth token's payload is not a JSON object: send a JSON Web Token")
         : JwtClaims.check(claims, issuer, nowMillis);
   }
 
@@ -227,15 +228,18 @@ final class JwtVerifier implements TokenVerifier {
   /** Returns null if a token with this header can be valid. */
   private static @Nullable Refused check(JWSHeader header) {
     if (!JwtSignatures.ALGORITHMS.contains(header.getAlgorithm())) {
-      return new Refused("the token's header 'alg' must be one of " + JwtSignatures.ALGORITHMS);
+      return new Refused(
+          "the auth token's header 'alg' must be one of " + JwtSignatures.ALGORITHMS);
     }
     JOSEObjectType type = header.getType();
     if (type != null && !TYPES.contains(type.getType().toLowerCase(Locale.ROOT))) {
       return new Refused(
-          "the token's header 'typ' must be JWT or at+jwt: send an access token or an ID token");
+          "the auth token's header 'typ' must be JWT or at+jwt: send an access token or an ID"
+              + " token");
     }
     if (header.getCriticalParams() != null && !header.getCriticalParams().isEmpty()) {
-      return new Refused("the token's header 'crit' is not supported: get a token without it");
+      return new Refused(
+          "the auth token's header 'crit' is not supported: get an auth token without it");
     }
     return null;
   }

@@ -12,7 +12,7 @@ record UpOptions(int basePort, String data, boolean zooKeeper) {
       """
       Usage: lockstep up [--base-port PORT] [--data DIR] [--zookeeper]
 
-      Starts three nodes on this machine and stops them on Ctrl-C. Their data is kept between runs.
+      Starts three nodes on this machine and stops them on Ctrl-C. The next start reuses their data.
 
         --base-port PORT  clients on PORT, PORT+1, PORT+2; peers on PORT+100 and up (default 8400)
         --data DIR        the folder for the nodes' data (default: data beside bin in a checkout, \

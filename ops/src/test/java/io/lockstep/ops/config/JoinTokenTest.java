@@ -55,24 +55,24 @@ class JoinTokenTest {
         Map.ofEntries(
             Map.entry("", "is empty"),
             Map.entry("\uFEFF \r\n", "is empty"),
-            Map.entry("null\n", "holds no token"),
-            Map.entry(BEARER.secret(), "holds no token"),
+            Map.entry("null\n", "holds no auth token"),
+            Map.entry(BEARER.secret(), "holds no auth token"),
             Map.entry("{\"code\":\"forbidden\"}", "holds JSON without the field \"token\""),
             Map.entry("-----BEGIN PRIVATE KEY-----\nAAAA\n", "holds a certificate or a key"),
             Map.entry(TOKEN + "\n" + TOKEN, "has more than one line"),
-            Map.entry("TOKEN=" + TOKEN, "holds other text beside the token"),
-            Map.entry(TOKEN + " # for n4", "holds other text beside the token"),
+            Map.entry("TOKEN=" + TOKEN, "holds other text beside the auth token"),
+            Map.entry(TOKEN + " # for n4", "holds other text beside the auth token"),
             Map.entry(TOKEN.substring(0, 60), "cut off or changed"),
             Map.entry(TOKEN + "x", "cut off or changed"),
             Map.entry(JWT.substring(0, 30), "cut off or changed"),
-            Map.entry(TOKEN + "…", "holds characters that no token has"),
+            Map.entry(TOKEN + "…", "holds characters that no auth token has"),
             Map.entry(TOKEN.repeat(200), "has more than 12288 bytes"));
     for (Map.Entry<String, String> each : causes.entrySet()) {
       assertRefused(file(each.getKey(), UTF_8), each.getValue());
     }
     for (String text : List.of(TOKEN, "\uFEFF" + TOKEN, "{\"token\":\"" + TOKEN + "\"}")) {
-      assertRefused(file(text, UTF_16LE), "save the token as plain text in UTF-8");
-      assertRefused(file(text, UTF_16BE), "save the token as plain text in UTF-8");
+      assertRefused(file(text, UTF_16LE), "save it as plain text in UTF-8");
+      assertRefused(file(text, UTF_16BE), "save it as plain text in UTF-8");
     }
   }
 
@@ -88,7 +88,8 @@ class JoinTokenTest {
     for (String token : List.of(TOKEN, JWT)) {
       String message =
           assertThrows(IllegalArgumentException.class, () -> JoinToken.file(token)).getMessage();
-      assertTrue(message.contains("not the token itself") && !message.contains(token), message);
+      assertTrue(
+          message.contains("not the auth token itself") && !message.contains(token), message);
     }
     assertEquals(Path.of("lockstep_token").toAbsolutePath(), JoinToken.file("lockstep_token"));
   }

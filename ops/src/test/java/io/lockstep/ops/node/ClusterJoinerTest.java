@@ -337,7 +337,8 @@ class ClusterJoinerTest {
     assertRefused(ExitCode.IDENTITY_REFUSED, "name the file with --join-token-file");
     tokenFile = Files.writeString(place.resolve("token"), BearerToken.create().text());
     answers.add(problem(403, "forbidden"));
-    assertRefused(ExitCode.IDENTITY_REFUSED, tokenFile + " must hold a token with the permissions");
+    assertRefused(
+        ExitCode.IDENTITY_REFUSED, tokenFile + " must hold an auth token with the permissions");
     answers.add(new Answer(409, ALREADY));
     pageStatus = 403;
     pages.add(problem(403, "forbidden").body());

@@ -120,7 +120,8 @@ public final class NewEpoch {
           + UtcText.of(wallMillis)
           + ", but the data is from "
           + UtcText.of(savedMillis)
-          + " or later. Tokens and ids could repeat: set the clock past that time, and try again";
+          + " or later. Fencing tokens and ids could repeat: set the clock past that time, and try"
+          + " again";
     }
     return new EpochOffset(before, wallMillis, above).hasRoom()
         ? null

@@ -66,7 +66,8 @@ class PortableIT {
     String output = user.set("PORT", Ports.freeWithPeers(3)).run(script);
 
     assertTrue(output.endsWith("The four examples have passed.\n"), output);
-    assertEquals(1, output.lines().filter(line -> line.contains("no guard stops")).count(), output);
+    assertEquals(
+        1, output.lines().filter(line -> line.contains("no guard process stops")).count(), output);
     assertTrue(output.contains("on Darwin only for development and tests"), output);
     assertFalse(output.contains("Z ERROR "), output);
   }

@@ -190,7 +190,7 @@ class ImportZooKeeperIT {
         run("/bad", digests).failed(1),
         "'/bad/plugin' has an ACL with the scheme 'key'",
         "'/bad/many' has an ACL that Lockstep cannot hold");
-    assertContains(run("/bad/none").failed(1), "has no node '/bad/none'");
+    assertContains(run("/bad/none").failed(1), "has no znode '/bad/none'");
     assertNull(target.exists("/bad", false));
   }
 
@@ -201,7 +201,7 @@ class ImportZooKeeperIT {
     String closedPort = "127.0.0.1:" + LocalCluster.freePorts(1).getFirst();
     String servers = closedPort + "," + real.connectString() + "/app";
 
-    assertContains(runOn(node, servers, "--path=/one", digests, "--dry-run").ok(), "2 nodes");
+    assertContains(runOn(node, servers, "--path=/one", digests, "--dry-run").ok(), "2 znodes");
     assertNull(target.exists("/app", false));
     runOn(node, servers, "--path=/one", digests).ok();
 
@@ -345,7 +345,7 @@ class ImportZooKeeperIT {
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);
 
       assertEquals(0, process.waitFor(), output);
-      assertContains(output, "Lockstep has the 100002 nodes of '/'");
+      assertContains(output, "Lockstep has the 100002 znodes of '/'");
       try (Lockstep client = empty.connect()) {
         ApiRequest root = ApiRequest.get("/v1/tree/nodes/");
         assertEquals(

@@ -63,7 +63,7 @@ class TreeCommandsIT {
     assertLines(run("show", "/show/ä ?%#;:x"), "big persistent 4.9 KiB 0 1 .*");
     assertEquals(3, run("list", "/show", "-o", "json").json().list("children").size());
     assertLines(run("list"), "show persistent .*");
-    assertLines(run("sizes", "/show", "--limit=1"), "/show has 5 nodes, .*", ".* 2 /show/ä.*x");
+    assertLines(run("sizes", "/show", "--limit=1"), "/show has 5 znodes, .*", ".* 2 /show/ä.*x");
     Json sizes = run("sizes", "/show", "--depth=2", "--by=Nodes", "-o", "json").json();
     assertEquals(4, sizes.list("subtrees").size());
     assertTrue(run("show", "/show/absent").failed(1).contains("does not exist"));
@@ -115,7 +115,8 @@ class TreeCommandsIT {
       assertLines(run("sessions"), id + " " + ADDRESS + " n1 anonymous 6s 2 active plain");
       assertEquals(2, run("sessions", id, "-o", "json").json().list("ephemerals").size());
 
-      assertLines(run("remove-session", "--wait", id), "The session and its nodes are gone.");
+      assertLines(
+          run("remove-session", "--wait", id), "The ZooKeeper session and its znodes are gone.");
       assertNull(curator.checkExists().forPath("/locks/alive"));
       assertLines(run("holder", "/locks/orders"), "session " + sessionOf(curator));
       assertLines(run("holder", "/locks"), "Nobody holds /locks.*");
@@ -139,7 +140,7 @@ class TreeCommandsIT {
     assertNull(curator.checkExists().forPath("/app"));
 
     CliRun done = CliRun.of(environment, "y\n", revert);
-    assertLines(done, "create /app/db/url", "\\+ postgres://db1", "Reverted 4 nodes at .*");
+    assertLines(done, "create /app/db/url", "\\+ postgres://db1", "Reverted 4 znodes at .*");
     assertArrayEquals("on".getBytes(UTF_8), curator.getData().forPath("/app/mode"));
     curator.setData().forPath("/app/mode", "off".getBytes(UTF_8));
     assertLines(run("revert", "/app", "--to", before, "--only-deleted"), "Nothing to revert.");
@@ -165,13 +166,13 @@ class TreeCommandsIT {
     assertTrue(run("delete", "/saved").failed(1).contains("--recursive"));
     assertLines(
         run("delete", "/saved", "-r", "--dry-run"), "delete /saved/db/url", "Nothing was changed.");
-    assertLines(run("delete", "/saved", "-r", "-y"), "Deleted 4 nodes .*");
+    assertLines(run("delete", "/saved", "-r", "-y"), "Deleted 4 znodes .*");
     assertNull(curator.checkExists().forPath("/saved"));
 
     String[] revert = {
       "tree", "revert", "/saved", "-y", "--from-backup", backup, "--endpoints", endpoint()
     };
-    assertTrue(launch(files, revert).contains("Reverted 4 nodes"));
+    assertTrue(launch(files, revert).contains("Reverted 4 znodes"));
     assertLines(
         run("show", "/saved/db/url"), "twö", "version 2", "acl world:anyone:rwa,x509:CN=a,O=b:r");
     assertTrue(

@@ -91,8 +91,8 @@ public final class ClientUser {
           ? null
           : "its login as '"
               + name()
-              + "' has ended: the token has expired or is revoked,"
-              + " the password has changed, or the user is deleted";
+              + "' has ended: the auth token has expired or is revoked, the password has changed,"
+              + " or the user is deleted";
     }
     return lacksCredentials(view)
         ? "it has sent no certificate. Create one: lockstep certs user NAME --ca CA --out DIR."

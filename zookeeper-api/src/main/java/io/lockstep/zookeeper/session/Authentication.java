@@ -68,7 +68,7 @@ final class Authentication {
       }
       case DigestLogins.Wrong(String user) -> {
         audit.login(view, OpCode.AUTH, user, ErrorCodes.AUTH_FAILED);
-        connection.log("has sent a wrong password or token for the user '" + user + "'");
+        connection.log("has sent a wrong password or auth token for the user '" + user + "'");
         yield access.user.failsWithWrongSecret(view, user, session)
             ? Next.FAIL
             : acceptIf(access.identities.add(digest));

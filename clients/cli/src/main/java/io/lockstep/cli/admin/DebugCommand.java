@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Collect a ZIP archive for a bug report.",
       "It has the status, limits, metrics, settings, recent log lines and threads of each member"
-          + " that responds, also without a leader. It has no value, token, password or private"
-          + " key, but does have addresses and the names of users, quotas and locks.",
+          + " that responds, also without a leader. It has no value, auth token, password or"
+          + " private key, but does have addresses and the names of users, quotas and locks.",
       "The command needs the permissions read and admin on cluster. With --socket, it still needs"
           + " credentials for the other members."
     })

@@ -131,7 +131,7 @@ public final class MemberAddCommand extends AdminCommand {
           .note(
               ("the node needs the folder that 'lockstep certs node %s --host NAME' writes. If the"
                       + " cluster has removed this id before, also give --join-token-file with an"
-                      + " administrator's token")
+                      + " administrator's auth token")
                   .formatted(id));
     } else if (needsToken(get("/v1/auth"))) {
       command.addAll(List.of("--join-token-file", "join.token"));

@@ -29,8 +29,8 @@ public final class TokenCommands {
   /** {@code token create}. */
   @Command(
       description = {
-        "Create a token for a user.",
-        "The cluster stores only a hash, so it cannot show the token again."
+        "Create an auth token for a user.",
+        "The cluster stores only a hash, so it cannot show the auth token again."
       },
       footer = {
         "",
@@ -44,22 +44,25 @@ public final class TokenCommands {
     @Option(
         names = "--out",
         paramLabel = "FILE",
-        description = "Write the token to this file, with mode 600. Default: print it.")
+        description = "Write the auth token to this file, with mode 600. Default: print it.")
     @Nullable Path file;
 
-    @Option(names = "--label", paramLabel = "TEXT", description = "A note on the use of the token.")
+    @Option(
+        names = "--label",
+        paramLabel = "TEXT",
+        description = "A note that says what the auth token is for.")
     @Nullable String label;
 
     @Option(
         names = "--ttl",
         paramLabel = "DURATION",
-        description = "The life of the token. Default: it never expires.")
+        description = "The time after which the auth token expires. Default: it never expires.")
     @Nullable Duration ttl;
 
     @Option(
         names = "--roles",
         paramLabel = "ROLES",
-        description = "Limit the token to these roles of the user, separated by commas.")
+        description = "Limit the auth token to these roles of the user, separated by commas.")
     @Nullable String roles;
 
     @Override
@@ -81,7 +84,7 @@ public final class TokenCommands {
         output()
             .result(
                 token.put("file", file.toString()),
-                "Wrote the token " + token.text("id") + " of " + user + " to " + file + ".");
+                "Wrote the auth token " + token.text("id") + " of " + user + " to " + file + ".");
       }
       return ExitStatus.OK;
     }
@@ -97,7 +100,7 @@ public final class TokenCommands {
   }
 
   /** {@code token list}. */
-  @Command(description = "List the tokens of a user, without their secrets.")
+  @Command(description = "List the auth tokens of a user, without their secrets.")
   public static final class ListAll extends AdminCommand {
     @Parameters(paramLabel = "USER", description = "The name of the user.")
     String user = "";
@@ -123,7 +126,7 @@ public final class TokenCommands {
   }
 
   /** {@code token revoke}. */
-  @Command(description = "Revoke a token.")
+  @Command(description = "Revoke an auth token.")
   public static final class Revoke extends AdminCommand {
     @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
     String user = "";
@@ -138,7 +141,7 @@ public final class TokenCommands {
     protected int run() {
       Json deleted =
           delete(path(UserCommands.USERS, user) + "?token=" + ApiRequest.escape(required(id)));
-      output().result(deleted, "Revoked the token " + id + " of " + user + ".");
+      output().result(deleted, "Revoked the auth token " + id + " of " + user + ".");
       return ExitStatus.OK;
     }
   }

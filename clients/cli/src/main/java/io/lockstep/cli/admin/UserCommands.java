@@ -68,7 +68,7 @@ public final class UserCommands {
   @Command(
       description = {
         "Create a user, or replace its roles.",
-        "Its tokens stay. The role root may do everything."
+        "Its auth tokens stay. The role root may do everything."
       },
       footer = {
         "",
@@ -126,7 +126,7 @@ public final class UserCommands {
   }
 
   /** {@code user delete}. */
-  @Command(description = "Delete a user with its tokens.")
+  @Command(description = "Delete a user with its auth tokens.")
   public static final class Delete extends AdminCommand {
     @Parameters(paramLabel = "USER", description = "The name of the user.")
     String name = "";

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Keep a key, such as the address of a server, while a check passes.",
       "The first check runs at once. The key is written when a check passes, and deleted after"
-          + " repeated failures. It returns after an outage, a restore or a delete. SIGTERM, SIGINT"
-          + " and SIGHUP delete the key and end the command."
+          + " repeated failures. The command writes the key again after an outage, a restore or a"
+          + " delete. SIGTERM, SIGINT and SIGHUP delete the key and end the command."
     },
     footer =
         "Example: lockstep register services/api/n1 10.0.0.7:80 --check 'curl -sf 10.0.0.7/health'")

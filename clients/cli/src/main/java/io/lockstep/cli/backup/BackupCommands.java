@@ -139,7 +139,7 @@ public final class BackupCommands {
   /** {@code backup extract}. The script bin/lockstep passes it to the server's program. */
   @Command(
       description = {
-        "Print the keys of a backup as JSON for 'kv import', or the nodes of its tree.",
+        "Print the keys of a backup as JSON for 'kv import', or the znodes of its tree.",
         "The command needs no cluster. It needs the server's package, and memory for the whole"
             + " state. The file may be compressed with gzip."
       },
@@ -158,7 +158,7 @@ public final class BackupCommands {
         names = "--tree",
         paramLabel = "PATH",
         description =
-            "Print this subtree of ZooKeeper's tree instead, without its ephemeral nodes.")
+            "Print this subtree of ZooKeeper's tree instead, without its ephemeral znodes.")
     String tree = "";
 
     @Override

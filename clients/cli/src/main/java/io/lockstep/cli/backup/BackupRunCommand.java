@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     customSynopsis = "lockstep backup run --every DURATION --to DIR [OPTIONS] [-- COMMAND...]",
     description = {
-      "Take one backup in each period, however many machines run this.",
-      "It verifies the file, runs COMMAND to carry it away, and then deletes old backups that"
+      "Take one backup in each period, even if several machines run this command.",
+      "It verifies the file, runs COMMAND to upload it, and then deletes old backups that"
           + " it has written. It reports a failure to the cluster, and tries again with the same"
           + " file. It needs only the permission backup:read.",
       "It runs until SIGTERM, SIGINT or SIGHUP, and then exits with 0."
@@ -63,15 +63,16 @@ public final class BackupRunCommand extends AdminCommand {
       names = "--min-free",
       paramLabel = "SIZE",
       description =
-          "The space that a backup must leave on the disk, such as 2GiB or 0 (default: 256MiB and"
-              + " three times its own size; less on a small disk; 0 outside a container if no"
-              + " node runs on the disk).")
+          "The space that a backup must leave on the disk, such as 2GiB or 0 (default: 256MiB plus"
+              + " three times the size of the backup; less on a small disk; 0 outside a container"
+              + " if no node runs on the disk).")
   @Nullable String minFree;
 
   @Option(
       names = "--once",
       description =
-          "Exit when the present period has its backup, with 0 also if it had one before.")
+          "Exit when the present period has its backup. The exit status is also 0 if the backup"
+              + " existed before.")
   boolean once;
 
   @Option(
@@ -98,8 +99,8 @@ public final class BackupRunCommand extends AdminCommand {
       names = "--ttl",
       paramLabel = "DURATION",
       description =
-          "The time after which another machine takes over from a silent one: 2s to 10m (default"
-              + " 15s).")
+          "The time after which another machine takes over from one that has stopped responding: 2s"
+              + " to 10m (default 15s).")
   Duration ttl = Duration.ofSeconds(15);
 
   @Parameters(

@@ -40,14 +40,17 @@ public final class CommonOptions {
       names = "--certs",
       paramLabel = "DIR",
       order = 902,
-      description = "The folder that 'lockstep certs user' wrote. With a token, ca.crt is enough.")
+      description =
+          "The folder that 'lockstep certs user' wrote. With an auth token, ca.crt is enough.")
   @Nullable Path certs;
 
   @Option(
       names = "--auth-token-file",
       paramLabel = "FILE",
       order = 903,
-      description = "A file with the token of a user. A running command follows its changes.")
+      description =
+          "A file with the auth token of a user. A running command reads the file again when it"
+              + " changes.")
   @Nullable Path tokenFile;
 
   @Option(

@@ -7,7 +7,8 @@ import picocli.CommandLine.Option;
 public final class StaleOption {
   @Option(
       names = "--stale",
-      description = "Read the state of one node, of any age. This also works without a leader.")
+      description =
+          "Read the state of one node, which may be out of date. This also works without a leader.")
   public boolean stale;
 
   public ApiRequest addTo(ApiRequest request) {

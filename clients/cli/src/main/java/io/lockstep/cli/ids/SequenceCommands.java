@@ -41,16 +41,17 @@ public final class SequenceCommands {
         names = "--max",
         paramLabel = "ID",
         description =
-            "The greatest id, such as 2147483647 for an INT column. After it, the sequence refuses."
-                + " 9223372036854775807 removes the maximum.")
+            "The greatest id, such as 2147483647 for an INT column. After it, the sequence gives no"
+                + " more ids. 9223372036854775807 removes the maximum.")
     @Nullable Long max;
 
     @Option(
         names = "--force",
         description =
-            "Also lower the sequence to --next, which undoes the leap of a restore or ends the"
-                + " wait. It goes no lower than its position in the backup. Stop its clients first,"
-                + " and give an id above all that are in use, or ids will repeat.")
+            "Also lower the sequence to --next. After a restore, a sequence skips far ahead, or"
+                + " waits if that would pass its maximum; this option undoes both. The sequence"
+                + " goes no lower than its position in the backup. Stop its clients first, and give"
+                + " an id above all that are in use, or ids will repeat.")
     boolean force;
 
     @Override

@@ -36,8 +36,8 @@ public final class JobCommands {
   @Command(
       description = {
         "List the jobs with their state, last success, and present or last run.",
-        "A job is each name of once, each lock of ShedLock, and each lock with --job,"
-            + " --every or --cron.",
+        "The jobs are each name of 'lockstep once', each lock of ShedLock, and each lock with"
+            + " --job, --every or --cron.",
         "If a job has a schedule, further columns show the next due time and the newest missed"
             + " one, with the number of other recent misses.",
         "A terminal gets the jobs with problems first, and only the columns that fit. A pipe gets"
@@ -94,7 +94,8 @@ public final class JobCommands {
     @Option(
         names = "--kind",
         paramLabel = "KIND",
-        description = "once or lock, if both have a job of this name.")
+        description =
+            "once or lock. Give it if 'lockstep once' and a lock each have a job of this name.")
     @Nullable String kind;
 
     final String path() {
@@ -197,7 +198,8 @@ public final class JobCommands {
   /** {@code jobs reopen}. */
   @Command(
       customSynopsis = "lockstep jobs reopen NAME (--period TEXT | --due TIME) [OPTIONS]",
-      description = "Make one finished period of once runnable again. It starts no run.",
+      description =
+          "Let the job of 'lockstep once' run again in a finished period. It starts nothing.",
       footer = "Example: lockstep jobs reopen report --due 2027-03-01T03:00")
   public static final class Reopen extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the job.")

@@ -17,37 +17,38 @@ final class GuardOptions {
       paramLabel = "NAME:TOKEN",
       converter = Converter.class,
       description =
-          "Write only if this lock is held under this token. Inside 'lockstep lock', give"
-              + " \"$LOCKSTEP_LOCK_NAME:$LOCKSTEP_LOCK_TOKEN\". The exit status is"
-              + " 76 if it is not.")
+          "Write only if this lock is held under this fencing token. Inside 'lockstep lock', give"
+              + " \"$LOCKSTEP_LOCK_NAME:$LOCKSTEP_LOCK_TOKEN\". The exit status is 76 if it is"
+              + " not.")
   List<NamedToken> locks = new ArrayList<>();
 
   @Option(
       names = "--if-leader",
       paramLabel = "NAME:TOKEN",
       converter = Converter.class,
-      description = "Write only if the leader of this election has this token.")
+      description = "Write only if the leader of this election has this fencing token.")
   List<NamedToken> elections = new ArrayList<>();
 
   @Option(
       names = "--if-permit",
       paramLabel = "NAME:TOKEN",
       converter = Converter.class,
-      description = "Write only if a holder of this semaphore has this token.")
+      description = "Write only if a holder of this semaphore has this fencing token.")
   List<NamedToken> semaphores = new ArrayList<>();
 
   @Option(
       names = "--if-claim",
       paramLabel = "NAME:TOKEN",
       converter = Converter.class,
-      description = "Write only if this claim of 'lockstep once' is held under this token.")
+      description = "Write only if this claim of 'lockstep once' is held under this fencing token.")
   List<NamedToken> claims = new ArrayList<>();
 
   @Option(
       names = "--if-shard",
       paramLabel = "NAME:TOKEN",
       converter = Converter.class,
-      description = "Write only if this shard, such as orders/7, is owned under this token.")
+      description =
+          "Write only if this shard, such as orders/7, is owned under this fencing token.")
   List<NamedToken> shards = new ArrayList<>();
 
   record NamedToken(String name, long token) {}
@@ -60,7 +61,9 @@ final class GuardOptions {
       String token = text.substring(colon + 1).strip();
       if (colon < 1 || !token.matches("[0-9]{1,16}")) {
         throw new TypeConversionException(
-            "'" + text + "' is not NAME:TOKEN: give the name and the token, as in backup:47");
+            "'"
+                + text
+                + "' is not NAME:TOKEN: give the name and the fencing token, as in backup:47");
       }
       return new NamedToken(text.substring(0, colon), Long.parseLong(token));
     }

@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
       "The command reads the JSON of 'lockstep kv export', 'consul kv export' and 'etcdctl get -w"
           + " json'. It replaces existing keys and deletes none. It checks the whole file and your"
           + " permissions before the first write. Each transaction writes up to 256 keys or 1 MiB,"
-          + " so clients can see a part of a larger file. A value above 512 KiB is written"
-          + " through etcd's API, without a content type or a guard."
+          + " so clients can see a part of a larger file. A value above 512 KiB is written through"
+          + " etcd's API, without a content type, and it cannot have a condition such as --if-lock."
     },
     footer = "Example: etcdctl get app/ --prefix -w json | lockstep kv import -")
 public final class ImportCommand extends ClusterCommand {
@@ -73,7 +73,8 @@ public final class ImportCommand extends ClusterCommand {
       boolean hasLargeValue = entries.stream().anyMatch(LargeValues::isLarge);
       if (hasLargeValue && guards.conditions(null).length > 0) {
         throw CommandException.usage(
-            "a write of a value above 512 KiB cannot have a guard: import without the guard");
+            "a write of a value above 512 KiB cannot have a condition such as --if-lock: import"
+                + " without the condition");
       }
       if (dryRun || hasLargeValue || batches.size() > 1) {
         checkAll(batches);

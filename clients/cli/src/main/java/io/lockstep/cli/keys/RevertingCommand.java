@@ -22,7 +22,8 @@ abstract class RevertingCommand extends ClusterCommand {
   @Option(
       names = "--limit",
       paramLabel = "COUNT",
-      description = "Show at most this many keys (default: 100). The command changes all.")
+      description =
+          "Show at most this many keys (default: 100). The command still changes all of them.")
   int limit = 100;
 
   /** Checks the other options, and reads the preview. */

@@ -18,7 +18,9 @@ public abstract class ReleaseCommand extends AdminCommand {
   @Parameters(paramLabel = "NAME", description = "The name.")
   String name = "";
 
-  @Option(names = "--force", description = "Required. Confirm that the holder may still work.")
+  @Option(
+      names = "--force",
+      description = "Required. It confirms that you know that the holder may still be working.")
   boolean force;
 
   @Option(
@@ -31,7 +33,8 @@ public abstract class ReleaseCommand extends AdminCommand {
   @Option(
       names = "--token",
       paramLabel = "TOKEN",
-      description = "End only the grant with this token. If several holders have it, add --lease.")
+      description =
+          "End only the grant with this fencing token. If several holders have it, add --lease.")
   @Nullable Long token;
 
   @Option(names = "--lease", paramLabel = "ID", description = "End only the grant of this lease.")
@@ -49,7 +52,8 @@ public abstract class ReleaseCommand extends AdminCommand {
       description = {
         "Take a lock from its holders.",
         "The next waiter gets the lock at once. A former holder continues its work until its next"
-            + " renewal fails, so only the token keeps the two apart."
+            + " renewal fails, so both can work at once. Only a check of the fencing token protects"
+            + " the data then."
       },
       footer = "Example: lockstep locks release backup --force --token 47 --reason 'db1 hangs'")
   public static final class OfLock extends ReleaseCommand {
@@ -103,7 +107,8 @@ public abstract class ReleaseCommand extends AdminCommand {
                     .formatted(name, selection(), kinds));
         case "ambiguous-token" ->
             CommandException.refused(
-                "several holders of '%s' have the token %d: add --lease from 'lockstep %s show'"
+                ("several holders of '%s' have the fencing token %d: add --lease from"
+                        + " 'lockstep %s show'")
                     .formatted(name, token, kinds));
         default -> e;
       };
@@ -113,7 +118,7 @@ public abstract class ReleaseCommand extends AdminCommand {
   private String selection() {
     StringJoiner parts = new StringJoiner(" and ", " with ", "").setEmptyValue("");
     if (token != null) {
-      parts.add("the token " + token);
+      parts.add("the fencing token " + token);
     }
     if (lease != null) {
       parts.add("the lease " + lease);

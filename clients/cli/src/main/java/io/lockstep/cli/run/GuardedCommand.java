@@ -70,8 +70,8 @@ abstract class GuardedCommand extends ClusterCommand {
     if (isRunnableJar()) {
       output()
           .note(
-              "no guard stops the command if this Java process is paused: for production, use the"
-                  + " packages for Linux");
+              "no guard process stops the command if this Java process is paused: for production,"
+                  + " use the packages for Linux");
     }
     return createLauncher();
   }

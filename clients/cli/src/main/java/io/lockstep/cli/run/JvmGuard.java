@@ -68,7 +68,7 @@ final class JvmGuard extends Guard {
         coverProcesses();
       }
     } catch (InterruptedException e) {
-      throw new IllegalStateException("the guard was interrupted", e);
+      throw new IllegalStateException("the guard process was interrupted", e);
     } finally {
       try {
         commands.values().forEach(JvmCommand::kill);

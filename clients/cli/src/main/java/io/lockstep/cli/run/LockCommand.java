@@ -38,7 +38,9 @@ public final class LockCommand extends RunCommand<Grant> {
   @Option(
       names = "--every",
       paramLabel = "DURATION",
-      description = "As --job. The job is late if a whole period of this length has no success.")
+      description =
+          "As --job. Also report the job as late if it does not succeed in a whole period of this"
+              + " length.")
   @Nullable Duration every;
 
   @Mixin final ScheduleOptions scheduleOptions = new ScheduleOptions();

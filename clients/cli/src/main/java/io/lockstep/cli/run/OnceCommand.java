@@ -21,10 +21,10 @@ import picocli.CommandLine.Option;
     description = {
       "Run a command on one host, until it has succeeded once in a period.",
       "With --cron, the period is the latest due time on the cluster's clock.",
-      "The job is busy while the run of an earlier period goes on. Runs with --period or an"
-          + " earlier --due go on beside others.",
-      "Only the exit status 0 completes the period, and not after a signal to lockstep. In a"
-          + " completed period the command does not run, and the exit status is 0.",
+      "The command does not start while the run of an earlier period is still going. Only a run"
+          + " with --period or with an earlier --due can overlap with other runs.",
+      "The period is completed only if the command exits with 0 and lockstep has received no"
+          + " signal. In a completed period the command does not run, and the exit status is 0.",
       RunCommand.STOPPING,
       ScheduleOptions.VARIABLE
     },

@@ -128,7 +128,7 @@ final class ScriptGuard extends Guard {
           case "done" -> {
             return;
           }
-          default -> throw new IOException("unknown report of the guard: " + line);
+          default -> throw new IOException("unknown report of the guard process: " + line);
         }
       }
       listener.accept(new Event.GuardDied());

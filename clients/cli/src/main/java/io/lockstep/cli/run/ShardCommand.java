@@ -21,8 +21,9 @@ import picocli.CommandLine.Option;
           + " A command that exits starts again after 0.1 to 10 seconds. The statuses 126 and 127"
           + " mean that it cannot be started, and end the worker if no other command runs.",
       "If a command fails three times in a row, each time within 30 seconds, and for the time of"
-          + " --give-back-after, the worker gives its shard back with the exit status."
-          + " The shard then moves if another worker can take it. The status 0 is no failure.",
+          + " --give-back-after, the worker gives its shard back with the exit status. The shard"
+          + " then moves if another worker can take it. An exit with status 0 does not count as a"
+          + " failure.",
       "When a shard must move, its command and all children get SIGTERM, and the shard moves"
           + " after they have ended. If renewals fail, all commands get SIGTERM when a quarter of"
           + " the ttl is left, and SIGKILL half a second before its end. The worker continues when"
@@ -41,8 +42,9 @@ public final class ShardCommand extends GuardedCommand {
       names = "--count",
       paramLabel = "N",
       description =
-          "The number of shards: 1 to 10000. It creates the group, or must be that of the group."
-              + " Without it, the worker joins an existing group whatever its count.")
+          "The number of shards: 1 to 10000. A new group gets this number, and an existing group"
+              + " must have it. Without this option, the worker joins an existing group with any"
+              + " number of shards.")
   @Nullable Integer count;
 
   @Option(

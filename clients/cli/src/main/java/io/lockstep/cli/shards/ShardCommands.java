@@ -72,8 +72,9 @@ public final class ShardCommands {
         "Show the workers of a group and their shards.",
         "A shard is moving if its owner was asked to release it, and overdue if that was more than"
             + " a ttl ago. A reserved shard waits for the restart of its worker. A worker gives a"
-            + " shard back if its work keeps failing. The shard is failing if that happens wherever"
-            + " it can run. With -o json the result also has the tokens and leases."
+            + " shard back if its work keeps failing. The shard is failing if that happens on every"
+            + " worker that can take it. With -o json the result also has the fencing tokens and"
+            + " leases."
       })
   public static final class Show extends OfGroup {
     @Mixin final StaleOption consistency = new StaleOption();

@@ -54,7 +54,7 @@ final class BackupNodes {
     }
     if (nodes.isEmpty()) {
       throw CommandException.refused(
-          "the backup has no persistent node in " + top + ": check the path");
+          "the backup has no persistent znode in " + top + ": check the path");
     }
   }
 

@@ -50,7 +50,10 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
   static String sessions(@Nullable String id) {
     if (id != null && !id.strip().matches("0[xX]\\p{XDigit}{1,16}")) {
       throw CommandException.usage(
-          "'" + id + "' is not a session: give an id such as 0x1a2f from 'lockstep tree sessions'");
+          "'"
+              + id
+              + "' is not a ZooKeeper session: give an id such as 0x1a2f from 'lockstep tree"
+              + " sessions'");
     }
     return id == null ? SESSIONS : SESSIONS + "/" + id.strip();
   }
@@ -68,7 +71,7 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
           switch (e.code()) {
             case "acl-denied" -> "an ACL forbids this: " + aclAdvice();
             case "node-not-empty" ->
-                "a node has children: 'tree delete --recursive' shows and deletes them";
+                "a znode has children: 'tree delete --recursive' shows and deletes them";
             default -> throw e;
           };
       throw new CommandException(Failures.of(e).status(), message + " (" + e.code() + ")");
@@ -113,10 +116,10 @@ record TreeApi(HttpApi api, Output output, List<String> credentials) {
 
   private @Nullable String reword(String code) {
     return switch (code) {
-      case "acl-denied" -> "the node's ACL does not let you read it: " + aclAdvice();
-      case "node-not-found" -> "the node does not exist: 'lockstep tree history' shows a deletion";
+      case "acl-denied" -> "the znode's ACL does not let you read it: " + aclAdvice();
+      case "node-not-found" -> "the znode does not exist: 'lockstep tree history' shows a deletion";
       case "session-not-found" ->
-          "the session has ended or never existed: see 'lockstep tree sessions'";
+          "the ZooKeeper session has ended or never existed: see 'lockstep tree sessions'";
       default -> null;
     };
   }

@@ -27,7 +27,7 @@ public final class TreeCommands {
     @Parameters(
         arity = "0..1",
         paramLabel = "PATH",
-        description = "The path of the node (default: /).")
+        description = "The path of the znode (default: /).")
     String path = "/";
 
     @Mixin final DigestOption digest = new DigestOption();
@@ -44,9 +44,9 @@ public final class TreeCommands {
   /** {@code tree show}. */
   @Command(
       description = {
-        "Show a node with its Stat, ACL, data and first children.",
-        "An ephemeral node also shows its session. Data that is not UTF-8 shows in hexadecimal, and"
-            + " -o json has it in base64."
+        "Show a znode with its Stat, ACL, data and first children.",
+        "An ephemeral znode also shows its ZooKeeper session. Data that is not UTF-8 shows in"
+            + " hexadecimal, and -o json has it in base64."
       },
       footer = "Example: lockstep tree show /hbase/master")
   public static final class Show extends OfNode {
@@ -67,8 +67,8 @@ public final class TreeCommands {
   /** {@code tree list}. */
   @Command(
       description = {
-        "List the children of a node.",
-        "NODES and SIZE count a child and all nodes below it."
+        "List the children of a znode.",
+        "ZNODES and SIZE count a child and all znodes below it."
       },
       footer = "Example: lockstep tree list /hbase/rs")
   public static final class ListChildren extends OfNode {
@@ -82,7 +82,7 @@ public final class TreeCommands {
 
   /** {@code tree sizes}. */
   @Command(
-      description = "List the largest subtrees below a node.",
+      description = "List the largest subtrees below a znode.",
       footer = "Example: lockstep tree sizes / --depth 3 --by nodes")
   public static final class Sizes extends OfNode {
     enum Measure {
@@ -93,13 +93,13 @@ public final class TreeCommands {
     @Option(
         names = "--by",
         paramLabel = "MEASURE",
-        description = "Rank by bytes (default) or by nodes.")
+        description = "Rank by bytes (default) or by nodes, the number of znodes.")
     Measure by = Measure.BYTES;
 
     @Option(
         names = "--depth",
         paramLabel = "COUNT",
-        description = "Rank this many levels below the node: 1 (default) to 16.")
+        description = "Rank this many levels below the znode: 1 (default) to 16.")
     int depth = 1;
 
     @Option(
@@ -119,7 +119,7 @@ public final class TreeCommands {
         output().json(sizes);
         return;
       }
-      Table table = new Table("SIZE", "NODES", "PATH");
+      Table table = new Table("SIZE", "ZNODES", "PATH");
       for (Json one : sizes.list("subtrees")) {
         table.row(Text.size(one.number("bytes")), one.number("nodes"), one.text("path"));
       }

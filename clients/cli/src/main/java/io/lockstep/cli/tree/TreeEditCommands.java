@@ -26,7 +26,7 @@ public final class TreeEditCommands {
 
   /** A command that changes one node. */
   abstract static class OfNode extends ClusterCommand {
-    @Parameters(index = "0", paramLabel = "PATH", description = "The path of the node.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "The path of the znode.")
     String path = "";
 
     @Mixin final DigestOption digest = new DigestOption();
@@ -90,7 +90,7 @@ public final class TreeEditCommands {
   /** {@code tree create}. */
   @Command(
       description = {
-        "Create a persistent node.",
+        "Create a persistent znode.",
         "Without --acl, its ACL allows everything to everyone."
       },
       footer = "Example: lockstep tree create /app/config/mode fast --parents")
@@ -108,7 +108,7 @@ public final class TreeEditCommands {
 
   /** {@code tree set}. */
   @Command(
-      description = "Replace the data or the ACL of a node that is not ephemeral.",
+      description = "Replace the data or the ACL of a znode that is not ephemeral.",
       footer = "Example: lockstep tree set /app/config/mode slow --if-version 0")
   public static final class SetNode extends Write {
     @Option(
@@ -134,9 +134,9 @@ public final class TreeEditCommands {
   /** {@code tree delete}. */
   @Command(
       description = {
-        "Delete a node, or a subtree after a preview.",
-        "The command deletes no ephemeral node. A large subtree takes several revisions, and the"
-            + " deletion stops at a node that is newer than the preview. 'tree revert' undoes it."
+        "Delete a znode, or a subtree after a preview.",
+        "The command deletes no ephemeral znode. A large subtree takes several revisions, and the"
+            + " deletion stops at a znode that is newer than the preview. 'tree revert' undoes it."
       },
       footer = "Example: lockstep tree delete /app/old --recursive")
   public static final class Delete extends OfNode {
@@ -174,7 +174,7 @@ public final class TreeEditCommands {
         output().result(preview, "Nothing was changed.");
       } else {
         confirmation.require(
-            "Delete " + Text.count(preview.number("nodes"), "node"),
+            "Delete " + Text.count(preview.number("nodes"), "znode"),
             "deleted",
             invocation(),
             output());
@@ -192,14 +192,14 @@ public final class TreeEditCommands {
       if (preview.number("ephemeral") > 0) {
         throw CommandException.refused(
             "nothing was deleted, because the subtree has "
-                + Text.count(preview.number("ephemeral"), "ephemeral node")
+                + Text.count(preview.number("ephemeral"), "ephemeral znode")
                 + ": stop the clients, or use 'tree remove-session'");
       }
       if (preview.number("denied") > 0) {
         throw new CommandException(
             ExitStatus.NO_PERMISSION,
             "nothing was deleted, because ACLs protect "
-                + Text.count(preview.number("denied"), "node")
+                + Text.count(preview.number("denied"), "znode")
                 + ": "
                 + digest.advice());
       }
@@ -222,7 +222,7 @@ public final class TreeEditCommands {
           output()
               .warn(
                   "deleted only "
-                      + Text.count(deleted, "node")
+                      + Text.count(deleted, "znode")
                       + ": 'tree revert --to "
                       + seen
                       + "' undoes that");
@@ -233,7 +233,7 @@ public final class TreeEditCommands {
           .result(
               step.put("deleted", deleted),
               "Deleted "
-                  + Text.count(deleted, "node")
+                  + Text.count(deleted, "znode")
                   + " at revision "
                   + step.number("revision")
                   + ".");

@@ -17,15 +17,16 @@ import picocli.CommandLine.Parameters;
 /** {@code lockstep tree history}. */
 @Command(
     description = {
-      "List who has changed or deleted a node, and when, the newest first.",
-      "The event expire is the end of a session, of an empty container or of a TTL."
+      "List who has changed or deleted a znode, and when, the newest first.",
+      "The event expire means that the ZooKeeper session of the znode has ended, that a container"
+          + " has become empty, or that a TTL has passed."
     },
     footer = "Example: lockstep tree history /hbase --subtree --since 15m")
 public final class TreeHistoryCommand extends ChangeListCommand {
-  @Parameters(paramLabel = "PATH", description = "The path of the node. It need not exist now.")
+  @Parameters(paramLabel = "PATH", description = "The path of the znode. It need not exist now.")
   String path = "";
 
-  @Option(names = "--subtree", description = "Include all nodes below it.")
+  @Option(names = "--subtree", description = "Include all znodes below it.")
   boolean subtree;
 
   @Mixin final DigestOption digest = new DigestOption();

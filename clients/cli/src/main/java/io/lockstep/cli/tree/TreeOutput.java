@@ -99,11 +99,11 @@ record TreeOutput(Output output, Times times) {
   }
 
   static String size(Json subtree) {
-    return Text.count(subtree.number("nodes"), "node") + ", " + Text.size(subtree.number("bytes"));
+    return Text.count(subtree.number("nodes"), "znode") + ", " + Text.size(subtree.number("bytes"));
   }
 
   static Table children(Json node) {
-    Table table = new Table("NAME", "KIND", "DATA", "CHILDREN", "NODES", "SIZE", "SESSION");
+    Table table = new Table("NAME", "KIND", "DATA", "CHILDREN", "ZNODES", "SIZE", "SESSION");
     for (Json child : node.list("children")) {
       boolean readable = child.flag("readable");
       table.row(
@@ -120,7 +120,8 @@ record TreeOutput(Output output, Times times) {
 
   static Table sessions(List<Json> sessions) {
     Table table =
-        new Table("SESSION", "ADDRESS", "MEMBER", "USER", "TIMEOUT", "NODES", "STATE", "TRANSPORT");
+        new Table(
+            "SESSION", "ADDRESS", "MEMBER", "USER", "TIMEOUT", "ZNODES", "STATE", "TRANSPORT");
     for (Json session : sessions) {
       table.row(
           session.text("id"),
@@ -139,7 +140,7 @@ record TreeOutput(Output output, Times times) {
   void session(Json session) {
     sessionFacts(session);
     List<Json> nodes = session.list("ephemerals");
-    Table table = new Table("NODE OF THE SESSION", "CREATED", "CZXID");
+    Table table = new Table("ZNODE OF THE SESSION", "CREATED", "CZXID");
     for (Json node : nodes) {
       table.row(node.text("path"), Fields.time(node, "ctime", times), node.number("czxid"));
     }
@@ -148,7 +149,7 @@ record TreeOutput(Output output, Times times) {
       output.print(table);
     }
     if (session.flag("more")) {
-      output.line("... 'lockstep tree sessions " + session.text("id") + "' lists all its nodes");
+      output.line("... 'lockstep tree sessions " + session.text("id") + "' lists all its znodes");
     }
   }
 
@@ -175,7 +176,7 @@ record TreeOutput(Output output, Times times) {
     fact("user", session.text("user"));
     fact("timeout", Fields.duration(session, "timeout_ms"));
     fact("state", state(session));
-    fact("owns", Text.count(session.number("ephemeral_count"), "ephemeral node"));
+    fact("owns", Text.count(session.number("ephemeral_count"), "ephemeral znode"));
   }
 
   private static String state(Json session) {

@@ -33,9 +33,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Undo the deletions and changes in a subtree since an earlier point.",
-      "The command shows the difference and asks. It creates the deleted persistent nodes again,"
-          + " and restores data and ACLs. It deletes nothing, and skips the nodes that change after"
-          + " the preview. Versions and sequence numbers continue above the old ones.",
+      "The command shows the difference and asks. It creates the deleted persistent znodes again,"
+          + " and restores data and ACLs. It deletes nothing, and skips the znodes that change"
+          + " after the preview. Versions and sequence numbers continue above the old ones.",
       "A large subtree takes several revisions. If the command is interrupted, run it again with"
           + " the same revision."
     },
@@ -61,12 +61,12 @@ public final class TreeRevertCommand extends ClusterCommand {
               + " tree.")
   @Nullable Path backup;
 
-  @Option(names = "--all", description = "Allow the path /, which covers every node.")
+  @Option(names = "--all", description = "Allow the path /, which covers every znode.")
   boolean all;
 
   @Option(
       names = "--only-deleted",
-      description = "With --to: bring back deleted nodes, and leave the others as they are.")
+      description = "With --to: bring back deleted znodes, and leave the others as they are.")
   boolean onlyDeleted;
 
   @Mixin final Confirmation confirmation = new Confirmation();
@@ -74,7 +74,8 @@ public final class TreeRevertCommand extends ClusterCommand {
   @Option(
       names = "--limit",
       paramLabel = "COUNT",
-      description = "Show at most this many nodes (default: 100). The command changes all.")
+      description =
+          "Show at most this many znodes (default: 100). The command still changes all of them.")
   int limit = 100;
 
   @Mixin final DigestOption digest = new DigestOption();
@@ -92,7 +93,7 @@ public final class TreeRevertCommand extends ClusterCommand {
       throw CommandException.usage(
           all
               ? "--all needs the path /: give / or omit --all"
-              : "the path / reverts every node: add --all to confirm that");
+              : "the path / reverts every znode: add --all to confirm that");
     }
     Times times = Times.of(invocation());
     TreeApi tree = new TreeApi(api(), output(), digest.credentials());
@@ -103,7 +104,7 @@ public final class TreeRevertCommand extends ClusterCommand {
             : saved.preview(TreeApi.limit(limit));
     if (!output().isJson()) {
       print(preview, times);
-      tree.noteHidden(preview, "node");
+      tree.noteHidden(preview, "znode");
     }
     long changes = changed(preview);
     if (changes == 0) {
@@ -111,13 +112,13 @@ public final class TreeRevertCommand extends ClusterCommand {
     } else if (confirmation.dryRun) {
       output().result(preview, "Nothing was changed.");
     } else {
-      confirmation.require(Text.count(changes, "node"), invocation(), output());
+      confirmation.require(Text.count(changes, "znode"), invocation(), output());
       Json done = saved == null ? apply(tree, preview) : saved.apply(preview);
-      String nodes = Text.count(changed(done), "node");
+      String nodes = Text.count(changed(done), "znode");
       output().result(done, "Reverted " + nodes + " at revision " + done.number("revision") + ".");
       if (changed(done) < changes) {
         output().flush();
-        String left = Text.count(changes - changed(done), "more node");
+        String left = Text.count(changes - changed(done), "more znode");
         String cause =
             saved == null
                 ? "the tree changed after the preview"
@@ -157,7 +158,7 @@ public final class TreeRevertCommand extends ClusterCommand {
     changes.forEach(change -> print(change, new RevertOutput(output(), times)));
     long unlisted = changed(preview) + preview.number("skipped") - changes.size();
     if (unlisted > 0) {
-      output().line("... and " + Text.count(unlisted, "more node") + " (see --limit)");
+      output().line("... and " + Text.count(unlisted, "more znode") + " (see --limit)");
     }
     output()
         .line(
@@ -192,7 +193,7 @@ public final class TreeRevertCommand extends ClusterCommand {
   private String reason(String code) {
     return switch (code) {
       case "node-changed" -> "it has changed after the preview";
-      case "ephemeral" -> "an ephemeral node has its path now";
+      case "ephemeral" -> "an ephemeral znode has its path now";
       case "parent-missing" -> "its parent is ephemeral, or does not return";
       case "acl-denied" -> "an ACL forbids the change, so " + digest.advice();
       default -> code;
@@ -204,7 +205,7 @@ public final class TreeRevertCommand extends ClusterCommand {
     Json totals = Json.object();
     AtomicLong reverted = new AtomicLong();
     Progress progress =
-        output().progress(() -> "reverted " + reverted + " of " + changed(preview) + " nodes");
+        output().progress(() -> "reverted " + reverted + " of " + changed(preview) + " znodes");
     try (progress) {
       String from = null;
       do {
@@ -218,7 +219,7 @@ public final class TreeRevertCommand extends ClusterCommand {
         output()
             .warn(
                 "reverted only %s: run the command again with --to %s"
-                    .formatted(Text.count(reverted.get(), "node"), preview.get("to_revision")));
+                    .formatted(Text.count(reverted.get(), "znode"), preview.get("to_revision")));
       }
       throw e;
     }

@@ -39,12 +39,15 @@ public final class TreeSessionCommands {
   /** {@code tree sessions}. */
   @Command(
       description = {
-        "List the sessions, or show one with its ephemeral nodes.",
-        "The address and the member are those of the session's latest connection."
+        "List the ZooKeeper sessions, or show one with its ephemeral znodes.",
+        "The address and the member are those of the ZooKeeper session's latest connection."
       },
       footer = "Example: lockstep tree sessions 0x1a2f")
   public static final class ListOrShow extends OfSessions {
-    @Parameters(arity = "0..1", paramLabel = "SESSION", description = "The id of the session.")
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "SESSION",
+        description = "The id of the ZooKeeper session.")
     @Nullable String id;
 
     @Override
@@ -66,10 +69,10 @@ public final class TreeSessionCommands {
   /** {@code tree holder}. */
   @Command(
       description = {
-        "Show the session that holds a lock or leads an election, and the waiters.",
-        "The holder is the node itself if it is ephemeral, or else its oldest ephemeral child. That"
-            + " is the child with the lowest sequence number, as in the locks of Curator and kazoo."
-            + " In a read lock or a semaphore, the first waiters can be holders too."
+        "Show the ZooKeeper session that holds a lock or leads an election, and the waiters.",
+        "The holder is the znode itself if it is ephemeral, or else its oldest ephemeral child."
+            + " That is the child with the lowest sequence number, as in the locks of Curator and"
+            + " kazoo. In a read lock or a semaphore, the first waiters can be holders too."
       },
       footer = "Example: lockstep tree holder /locks/orders")
   public static final class Holder extends OfSessions {
@@ -117,9 +120,9 @@ public final class TreeSessionCommands {
   /** {@code tree remove-session}. */
   @Command(
       description = {
-        "Remove the session of a stuck client.",
-        "The session can no longer renew, reconnect or write. Its ephemeral nodes stay until its"
-            + " timeout has passed, because the client may rely on them until then.",
+        "Remove the ZooKeeper session of a stuck client.",
+        "The ZooKeeper session can no longer renew, reconnect or write. Its ephemeral znodes stay"
+            + " until its timeout has passed, because the client may rely on them until then.",
         "With --wait the command waits until they are gone, also during an outage. It exits with 75"
             + " if it has not seen that in the given time."
       },
@@ -127,7 +130,7 @@ public final class TreeSessionCommands {
   public static final class Remove extends OfSessions {
     private static final long POLL_MILLIS = 250;
 
-    @Parameters(paramLabel = "SESSION", description = "The id of the session.")
+    @Parameters(paramLabel = "SESSION", description = "The id of the ZooKeeper session.")
     String id = "";
 
     @Option(
@@ -136,14 +139,15 @@ public final class TreeSessionCommands {
         fallbackValue = OptionalDuration.NO_LIMIT,
         preprocessor = OptionalDuration.class,
         paramLabel = "[DURATION]",
-        description = "Wait until the session has ended: at most this long, or without a limit.")
+        description =
+            "Wait until the ZooKeeper session has ended: at most this long, or without a limit.")
     @Nullable Duration wait;
 
     @Override
     protected int run() throws InterruptedException {
       Json result = tree().call(ApiRequest.delete(TreeApi.sessions(id)).retry(Retry.KEYED));
-      String session = "session " + result.text("id");
-      String nodes = Text.count(result.number("ephemeral_count"), "ephemeral node");
+      String session = "ZooKeeper session " + result.text("id");
+      String nodes = Text.count(result.number("ephemeral_count"), "ephemeral znode");
       String end =
           "It ends in " + Fields.duration(result, "expires_in_ms") + ", with " + nodes + ".";
       if (wait == null) {
@@ -151,7 +155,9 @@ public final class TreeSessionCommands {
       } else {
         output().note("removed " + session + ". " + end);
         awaitEnd(wait);
-        output().result(result.put("expires_in_ms", 0), "The session and its nodes are gone.");
+        output()
+            .result(
+                result.put("expires_in_ms", 0), "The ZooKeeper session and its znodes are gone.");
       }
       return ExitStatus.OK;
     }
@@ -163,7 +169,7 @@ public final class TreeSessionCommands {
         if (left <= 0) {
           throw new CommandException(
               ExitStatus.BUSY,
-              "the session's nodes may still exist after "
+              "the ZooKeeper session's znodes may still exist after "
                   + Durations.format(limit)
                   + ": it stays removed, so run the command again with a longer --wait");
         }

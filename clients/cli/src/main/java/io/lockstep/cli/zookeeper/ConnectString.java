@@ -80,7 +80,7 @@ record ConnectString(List<Host> hosts, String chroot) {
     String ended = path.endsWith("/") ? path : path + "/";
     if (!path.startsWith("/") || List.of("//", "/./", "/../").stream().anyMatch(ended::contains)) {
       throw CommandException.usage(
-          "'" + path + "' is not the path of a node: give an absolute one, such as /hbase");
+          "'" + path + "' is not the path of a znode: give an absolute one, such as /hbase");
     }
     return ended.substring(0, Math.max(1, ended.length() - 1));
   }

@@ -65,7 +65,7 @@ final class Differences {
           || node.acl().size() > ACL_ENTRIES_MAX
           || node.acl().stream().anyMatch(entry -> !SCHEMES.contains(entry.getId().getScheme()))) {
         found.add(
-            "Lockstep cannot hold the path or the ACL of the ephemeral node '"
+            "Lockstep cannot hold the path or the ACL of the ephemeral znode '"
                 + path
                 + "': change its client");
       }
@@ -126,7 +126,7 @@ final class Differences {
             paths.getCount() > EPHEMERALS_MAX || paths.getSum() > EPHEMERAL_CHARACTERS_MAX,
             "session 0x"
                 + Long.toHexString(id)
-                + " has more than 50,000 ephemeral nodes, or 16 MiB of their paths: use several"
+                + " has more than 50,000 ephemeral znodes, or 16 MiB of their paths: use several"
                 + " sessions"));
     if (hasAcls) {
       SourceSettings.Stranger stranger =

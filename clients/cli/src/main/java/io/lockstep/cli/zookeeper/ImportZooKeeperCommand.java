@@ -18,10 +18,10 @@ import picocli.CommandLine.Option;
 @Command(
     description = {
       "Copy a tree of ZooKeeper with its data, ACLs and versions.",
-      "Stop ZooKeeper's clients first. The command checks each node before it writes any, and"
+      "Stop ZooKeeper's clients first. The command checks each znode before it writes any, and"
           + " compares both sides at the end. It raises Lockstep's revision above ZooKeeper's zxid,"
           + " which compacts Lockstep's history. It changes nothing in ZooKeeper, and leaves out"
-          + " ephemeral nodes. Repeat it after an interruption."
+          + " ephemeral znodes. Repeat it after an interruption."
     },
     footer = "Example: lockstep import-zookeeper zk1:2181,zk2:2181,zk3:2181 --path /hbase")
 public final class ImportZooKeeperCommand extends ClusterCommand {
@@ -33,7 +33,7 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
   @Option(
       names = "--path",
       paramLabel = "PATH",
-      description = "Copy only this node, its subtree and its ancestors. Default: the whole tree.")
+      description = "Copy only this znode, its subtree and its ancestors. Default: the whole tree.")
   String path = "/";
 
   @Option(names = "--dry-run", description = "Check both sides, and write nothing.")
@@ -41,7 +41,7 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
 
   @Option(
       names = "--open-acls",
-      description = "Give each node the open ACL, for a ZooKeeper with skipACL=yes.")
+      description = "Give each znode the open ACL, for a ZooKeeper with skipACL=yes.")
   boolean opensAcls;
 
   @Override
@@ -83,7 +83,7 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
     if (survey.sessions() > 0) {
       warnings.accept(
           "ZooKeeper has "
-              + Text.count(survey.ephemerals(), "ephemeral node")
+              + Text.count(survey.ephemerals(), "ephemeral znode")
               + " of "
               + Text.count(survey.sessions(), "session")
               + ". Sessions cannot move: stop their clients before you start any on Lockstep");
@@ -118,12 +118,12 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
                   + Text.count(survey.risks().size(), "difference")
                   + " above first");
     }
-    String nodes = Text.count(passes.nodes(), "node") + " of '" + top + "'";
+    String nodes = Text.count(passes.nodes(), "znode") + " of '" + top + "'";
     if (dryRun) {
       output()
           .note(
-              "ZooKeeper does not show its super users, the size of requests, or which nodes are"
-                  + " containers or have a TTL: such nodes become persistent");
+              "ZooKeeper does not show its super users, the size of requests, or which znodes are"
+                  + " containers or have a TTL: such znodes become persistent");
       String size = Text.size(survey.bytes());
       output().result(result, "The " + nodes + " can move, and add " + size + " to the quota.");
       return;
@@ -132,7 +132,7 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
       output()
           .warn(
               "only the zxids, times and versions of "
-                  + Text.count(passes.unreadable(), "node")
+                  + Text.count(passes.unreadable(), "znode")
                   + " were compared, because their ACLs hide the rest in Lockstep");
     }
     output()

@@ -98,7 +98,7 @@ final class ServerConnection implements AutoCloseable {
     response.readInt("protocolVersion");
     sessionMillis = response.readInt("timeOut");
     if (sessionMillis <= 0) {
-      throw new IOException("the server has refused a session");
+      throw new IOException("the server has refused a ZooKeeper session");
     }
   }
 

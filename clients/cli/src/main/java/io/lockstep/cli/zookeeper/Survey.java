@@ -87,11 +87,11 @@ final class Survey implements TreeWalk.Visitor {
     String owner = "session 0x" + Long.toHexString(session);
     if ((top + "/").startsWith(node.path() + "/")) {
       throw CommandException.refused(
-          node.path() + " is an ephemeral node of " + owner + ": give a persistent one");
+          node.path() + " is an ephemeral znode of " + owner + ": give a persistent one");
     }
     sessions.add(session);
     ephemeralsByParent.merge(SourceNode.parentOf(node.path()), 1, Integer::sum);
-    warnings.accept("'" + node.path() + "' is left out: it is an ephemeral node of " + owner);
+    warnings.accept("'" + node.path() + "' is left out: it is an ephemeral znode of " + owner);
   }
 
   private boolean checkAcl(SourceNode node) {
@@ -108,7 +108,7 @@ final class Survey implements TreeWalk.Visitor {
         warnings.accept(
             "ZooKeeper hides the digests in the ACL of '"
                 + node.path()
-                + "': the import needs the right admin on that node");
+                + "': the import needs the right admin on that znode");
         return false;
       }
     }
@@ -124,7 +124,7 @@ final class Survey implements TreeWalk.Visitor {
   @Override
   public void absent(String path) {
     if ((top + "/").startsWith(path + "/")) {
-      throw CommandException.refused("ZooKeeper has no node '" + path + "': check the path");
+      throw CommandException.refused("ZooKeeper has no znode '" + path + "': check the path");
     }
     changed = path;
   }
@@ -166,14 +166,14 @@ final class Survey implements TreeWalk.Visitor {
       throw new CommandException(
           ExitStatus.NO_PERMISSION,
           "nothing was written, because the import may not read "
-              + Text.count(unreadable, "node")
-              + ". Give --zookeeper-digest-file or --zookeeper-jaas with the owners of these nodes,"
-              + " or a super user");
+              + Text.count(unreadable, "znode")
+              + ". Give --zookeeper-digest-file or --zookeeper-jaas with the owners of these"
+              + " znodes, or a super user");
     }
     if (unfit > 0) {
       throw CommandException.refused(
           "nothing was written, because "
-              + Text.count(unfit, "node")
+              + Text.count(unfit, "znode")
               + " cannot move. Correct each, or import a --path without them");
     }
     if (different > 0
@@ -194,7 +194,7 @@ final class Survey implements TreeWalk.Visitor {
     if (quota > 0 && missing > 0 && state + Math.min(history, quota / 4) > quota) {
       long needed = state + Math.min(history, state / 3 + 1);
       throw CommandException.refused(
-          ("nothing was written, because the nodes need %s and Lockstep's quota is %s. Give each"
+          ("nothing was written, because the znodes need %s and Lockstep's quota is %s. Give each"
                   + " member a heap of twice the new quota, and run at least: lockstep limits set"
                   + " quota_bytes=%dMB")
               .formatted(Text.size(bytes), Text.size(quota), (needed >> 20) + 1));

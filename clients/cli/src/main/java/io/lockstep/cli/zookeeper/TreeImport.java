@@ -45,7 +45,7 @@ final class TreeImport {
     }
     Survey survey = new Survey(top, zxid, source, target, warnings);
     TreeWalk walk = new TreeWalk(source, opensAcls, survey);
-    progress = () -> "checking nodes: " + walk.nodes();
+    progress = () -> "checking znodes: " + walk.nodes();
     walk.run(top);
     new TreeWalk(source, false, new SystemNodes(survey.differences)).run(SourceNode.SYSTEM);
     survey.finish(settings, usesSasl);
@@ -88,10 +88,10 @@ final class TreeImport {
     ZnodeBatches batches = new ZnodeBatches(target, route, source, listener);
     TreeWalk walk = new TreeWalk(source, opensAcls, new Unchanged(survey, batches));
     long total = nodes;
-    progress = () -> activity + " nodes: " + walk.nodes() + " of " + total;
+    progress = () -> activity + " znodes: " + walk.nodes() + " of " + total;
     walk.run(top);
     if (walk.fingerprint() != fingerprint) {
-      throw changed("an ACL or a node of '" + top + "'");
+      throw changed("an ACL or a znode of '" + top + "'");
     }
     batches.finish();
   }

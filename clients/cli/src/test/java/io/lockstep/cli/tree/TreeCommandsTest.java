@@ -50,8 +50,8 @@ class TreeCommandsTest {
   void waitForARemovedSessionEndsWithItsNodesOrWithItsTime() {
     String ended = problem(404, "session-not-found");
     String said = node.run(0, "tree remove-session --wait 0x1f", REMOVED, "{}", ended);
-    assertHas("The session and its nodes are gone.", said);
-    assertHas("It ends in 9s, with 2 ephemeral nodes.", said);
+    assertHas("The ZooKeeper session and its znodes are gone.", said);
+    assertHas("It ends in 9s, with 2 ephemeral znodes.", said);
     assertHas("stays removed", node.run(75, "tree remove-session 0x1f --wait 0", REMOVED, "{}"));
   }
 
@@ -59,26 +59,26 @@ class TreeCommandsTest {
   void revertAppliesEachStepAndReportsWhatItHasLeft() {
     String first = STEP + "10,'next':'/a/b'}";
     String said = node.run(0, "tree revert /a --to 7 -y", PREVIEW, first, STEP + "11}");
-    assertHas("skip /a\\u202e: an ephemeral node has its path now\n... and 3 more nodes", said);
-    assertHas("Reverted 2 nodes at revision 11.", said);
-    assertHas("ACLs hide 2 nodes", said);
-    assertHas("skipped 1 more node", said);
+    assertHas("skip /a\\u202e: an ephemeral znode has its path now\n... and 3 more znodes", said);
+    assertHas("Reverted 2 znodes at revision 11.", said);
+    assertHas("ACLs hide 2 znodes", said);
+    assertHas("skipped 1 more znode", said);
 
     said = node.run(77, "tree revert /a --to 5m -y", PREVIEW, first, problem(403, "forbidden"));
-    assertHas("reverted only 1 node: run the command again with --to 7", said);
+    assertHas("reverted only 1 znode: run the command again with --to 7", said);
   }
 
   @Test
   void revertWithoutAnAnswerChangesNothing() {
-    assertHas("Revert 3 nodes? [y/N]", node.run(1, "tree revert /a --to 7", PREVIEW));
+    assertHas("Revert 3 znodes? [y/N]", node.run(1, "tree revert /a --to 7", PREVIEW));
     assertFalse(node.run(0, "tree revert /a --to 7 --dry-run", PREVIEW).contains("[y/N]"));
     assertEquals(2, node.requests.size());
   }
 
   @ParameterizedTest
   @CsvSource({
-    "sessions 31, is not a session",
-    "remove-session 0x1/.., is not a session",
+    "sessions 31, is not a ZooKeeper session",
+    "remove-session 0x1/.., is not a ZooKeeper session",
     "sizes --depth 17, give 1 to 16",
     "holder /a --limit 0, give 1 to 1000",
     "revert / --to 5m, add --all",

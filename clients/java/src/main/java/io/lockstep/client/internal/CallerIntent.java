@@ -27,7 +27,7 @@ record CallerIntent(
   CallerIntent whileHolding(String lease, long token) {
     if (!lease.matches("[0-9a-f]{17,31}") || token < 1) {
       throw new IllegalArgumentException(
-          "The lease or the token is not valid. Give leaseId() and token() of a grant.");
+          "The lease or the fencing token is not valid. Give leaseId() and token() of a grant.");
     }
     return whileHolding(List.of(lease + ":" + token));
   }

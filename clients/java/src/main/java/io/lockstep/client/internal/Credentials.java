@@ -47,7 +47,7 @@ final class Credentials {
                 previous -> Settings.parseToken(source.get()),
                 e ->
                     log.warn(
-                        "The client keeps its token, because it cannot get a new one. "
+                        "The client keeps its auth token, because it cannot get a new one. "
                             + e.getMessage()),
                 threads);
     this.certificates =
@@ -75,8 +75,8 @@ final class Credentials {
     if (present == null) {
       Throwable cause = token.failure();
       String fault =
-          cause == null ? "The token supplier did not return in time." : cause.getMessage();
-      String message = fault + " Check the source of the token.";
+          cause == null ? "The auth token supplier did not return in time." : cause.getMessage();
+      String message = fault + " Check the source of the auth token.";
       throw new LockstepException("unauthenticated", Outcome.NOT_APPLIED, 0, message, cause);
     }
     return new Used(present, folder);

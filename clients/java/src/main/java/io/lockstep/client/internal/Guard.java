@@ -54,7 +54,7 @@ public record Guard(Grant.Kind kind, String name, long token, @Nullable String l
             .toList();
     // The refusal does not distinguish shared holders with one token. Their renewals do.
     if (named.size() == 1) {
-      named.get(0).lose("the cluster has refused a write with its token (stale-token).");
+      named.get(0).lose("the cluster has refused a write with its fencing token (stale-token).");
     }
   }
 

@@ -59,7 +59,8 @@ record HttpApiClient(Api api) implements HttpApi {
       }
       if (header.equalsIgnoreCase("Authorization") && api.settings().hasToken()) {
         throw new IllegalArgumentException(
-            "The client's token would replace your Authorization. Use a client without a token.");
+            "The client's auth token would replace your Authorization. Use a client without an auth"
+                + " token.");
       }
       if (own.retry == ApiRequest.Retry.KEYED && header.equalsIgnoreCase("Idempotency-Key")) {
         throw new IllegalArgumentException(

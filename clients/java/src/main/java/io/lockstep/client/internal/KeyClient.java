@@ -214,7 +214,7 @@ final class KeyClient implements KeyValues {
   private Revert preview(Bytes prefix, RequestOption to) {
     if (viewGuards.length > 0) {
       throw new UnsupportedOperationException(
-          "A revert cannot have a guard. Call previewRevert without guardedBy.");
+          "A revert cannot depend on a grant. Call previewRevert without guardedBy.");
     }
     return new RevertPreview(api, prefix, to, PREVIEWED_KEYS_MAX);
   }

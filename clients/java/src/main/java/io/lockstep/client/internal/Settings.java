@@ -292,7 +292,7 @@ public record Settings(
       return supplier.get();
     } catch (RuntimeException e) {
       throw new IllegalStateException(
-          "The token supplier threw " + e.getClass().getName() + ".", e);
+          "The auth token supplier threw " + e.getClass().getName() + ".", e);
     }
   }
 
@@ -327,7 +327,7 @@ public record Settings(
     }
     if (!valid) {
       throw new IllegalArgumentException(
-          "The token must be one word of ASCII characters. Give only the token itself.");
+          "The auth token must be one word of ASCII characters. Give only the token itself.");
     }
     return token;
   }
@@ -350,7 +350,7 @@ public record Settings(
   private static String parseEndpoint(String url, boolean hasTls, boolean hasToken) {
     if (url.contains("@")) {
       throw new IllegalArgumentException(
-          "An endpoint contains a user or password. Remove it, and use a token instead.");
+          "An endpoint contains a user or password. Remove it, and use an auth token instead.");
     }
     String advice = "The endpoint '" + url + "' is not valid. Write it as http[s]://HOST:PORT.";
     boolean prefersTls = hasTls || (hasToken && !LOOPBACK.matcher(url).matches());

@@ -28,7 +28,7 @@ final class TokenFile {
     }
     if (text.isEmpty()) {
       throw new IllegalArgumentException(
-          file + " holds no token. Create one with 'lockstep token create USER --out FILE'.");
+          file + " holds no auth token. Create one with 'lockstep token create USER --out FILE'.");
     }
     return text;
   }
@@ -55,6 +55,6 @@ final class TokenFile {
   }
 
   private static IllegalArgumentException invalid(Path file, String fault) {
-    return new IllegalArgumentException("The token file " + file + " " + fault);
+    return new IllegalArgumentException("The auth token file " + file + " " + fault);
   }
 }

@@ -94,7 +94,7 @@ class CredentialsTest {
     try (Client client = withFile("old")) {
       write("");
       Waits.until(() -> tokenOfNextCall(client).equals("old") && !log.lines.isEmpty());
-      log.await("holds no token");
+      log.await("holds no auth token");
       assertEquals("old", tokenOfNextCall(client));
 
       write("new");
@@ -239,7 +239,7 @@ class CredentialsTest {
     for (Charset charset : List.of(UTF_16, UTF_16LE)) {
       Files.writeString(file, "def\r\n", charset);
       assertEquals(
-          "The token file " + file + " is not text in UTF-8. Save it as UTF-8.",
+          "The auth token file " + file + " is not text in UTF-8. Save it as UTF-8.",
           assertThrows(IllegalArgumentException.class, () -> Settings.builder().build(environment))
               .getMessage());
     }
