@@ -241,6 +241,13 @@
       </dependency>
       <dependency>
         <groupId>io.lockstep</groupId>
+        <artifactId>frontend</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
         <artifactId>http-api</artifactId>
         <version>${project.version}</version>
       </dependency>

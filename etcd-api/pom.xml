@@ -57,7 +57,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- The tests run an HttpTestNode, and prepare and read its state through the HTTP routes. -->
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>frontend</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the tests that use both APIs on one node. The others start only etcd's API. -->
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>http-api</artifactId>

@@ -16,7 +16,7 @@
 
   <properties>
     <tests.classes>concurrent</tests.classes>
-    <tests.threads>2</tests.threads>
+    <tests.threads>4</tests.threads>
   </properties>
 
   <dependencies>
@@ -57,6 +57,18 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The simulator uses its checker (ADR 26). -->
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-cli</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>raft-core</artifactId>
@@ -65,7 +77,39 @@
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
+      <artifactId>statemachine-kv</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>service</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
       <artifactId>test-support</artifactId>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-jar</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Other modules must resolve this jar, also with -Dmaven.test.skip. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

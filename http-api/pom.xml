@@ -24,18 +24,6 @@
       <groupId>io.lockstep</groupId>
       <artifactId>frontend</artifactId>
     </dependency>
-    <!-- The simulator uses its checker (ADR 26). -->
-    <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>lockstep-cli</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>org.webjars</groupId>
       <artifactId>swagger-ui</artifactId>
@@ -78,6 +66,12 @@
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>service</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>frontend</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -77,6 +77,12 @@
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
+      <artifactId>frontend</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
       <artifactId>http-api</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -60,15 +60,9 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- The tests run an HttpTestNode, and prepare and read its state through the HTTP routes. -->
     <dependency>
       <groupId>io.lockstep</groupId>
-      <artifactId>http-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>http-api</artifactId>
+      <artifactId>frontend</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Connection;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Connection;
-import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
@@ -39,7 +41,7 @@ class EtcdAuthTest {
   private static final int CLIENTS = 20;
   private static final String ROOT_PROTECTED = "etcdserver: invalid auth management";
 
-  private final HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+  private final TestNode node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
   private final TestUsers users = new TestUsers(node);
   private final String administrator = users.administrator();
 
@@ -172,8 +174,8 @@ class EtcdAuthTest {
               + " code = PermissionDenied desc = etcdserver: permission denied\"";
       assertTrue(next(watch).contains(canceled));
       assertTrue(next(watch).contains("\"created\":true}"));
-      http.put("/v1/kv/b", "hidden", administrator);
-      http.put("/v1/kv/a", "shown", administrator);
+      BulkWrites.putOne(node, "b", "hidden");
+      BulkWrites.putOne(node, "a", "shown");
       assertTrue(next(watch).contains("\"events\":[{\"kv\":{\"key\":\"YQ==\""));
     }
     Waiting.until(

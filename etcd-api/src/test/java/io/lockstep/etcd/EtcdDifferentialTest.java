@@ -3,12 +3,13 @@ package io.lockstep.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.etcd.fixture.GrpcClient;
 import io.lockstep.etcd.gateway.GrpcProxy;
 import io.lockstep.etcd.proto.HealthCheckRequest;
 import io.lockstep.etcd.proto.RangeRequest;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.GrpcClient;
-import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Request;
@@ -58,7 +59,7 @@ class EtcdDifferentialTest {
   void bothServersReturnTheSameResponses() throws Exception {
     Assumptions.assumeTrue(RealEtcd.installed(), "needs etcd (Debian package etcd-server)");
     try (RealEtcd etcd = RealEtcd.start(directory);
-        HttpTestNode node = node()) {
+        TestNode node = node()) {
       compareAll(new EtcdSide(etcd.client()), new EtcdSide(node.client()), SEQUENCES);
       if (RECORD != null) {
         Files.write(Path.of(RECORD), transcript);
@@ -71,7 +72,7 @@ class EtcdDifferentialTest {
   void bothServersReturnTheSameResponsesOverGrpc() throws Exception {
     Assumptions.assumeTrue(Files.isExecutable(RealEtcd.BINARY_3_5), "needs etcd 3.5");
     try (RealEtcd etcd = RealEtcd.start(RealEtcd.BINARY_3_5, directory);
-        HttpTestNode node = node();
+        TestNode node = node();
         GrpcProxy toEtcd = new GrpcProxy(etcd.port());
         GrpcProxy toNode = new GrpcProxy(node.port())) {
       keepsCompactedDeletions = true;
@@ -189,8 +190,8 @@ class EtcdDifferentialTest {
    * Starts a node that keeps no minimum of past revisions, so that it compacts as much as a client
    * requests, like etcd.
    */
-  static HttpTestNode node() {
-    HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+  static TestNode node() {
+    TestNode node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
     Waiting.until("limits are set", () -> node.coordinator.view().limits().quotaBytes() > 0);
     Limits limits = node.coordinator.view().limits();
     node.coordinator.submit(

@@ -2,8 +2,9 @@ package io.lockstep.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.lockstep.http.fuzz.FuzzTarget;
+import io.lockstep.frontend.fuzz.FuzzTarget;
 import io.lockstep.http.fuzz.FuzzedNode;
+import io.lockstep.http.fuzz.HttpFuzzTargets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -20,7 +21,7 @@ class EtcdFuzzRegressionTest {
   static Stream<FuzzTarget> targets() {
     return Stream.concat(
         EtcdFuzzTargets.ALL.stream(),
-        Stream.of("http", "fields").map(name -> FuzzTarget.named(name, FuzzTarget.OF_HTTP_API)));
+        Stream.of("http", "fields").map(name -> FuzzTarget.named(name, HttpFuzzTargets.ALL)));
   }
 
   @ParameterizedTest

@@ -1,7 +1,7 @@
 package io.lockstep.etcd;
 
 import io.lockstep.etcd.grpc.GrpcFuzzing;
-import io.lockstep.http.fuzz.FuzzTarget;
+import io.lockstep.frontend.fuzz.FuzzTarget;
 import io.lockstep.http.fuzz.RequestSeeds;
 import java.util.List;
 

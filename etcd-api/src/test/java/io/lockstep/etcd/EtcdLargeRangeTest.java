@@ -7,11 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Connection;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Connection;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,12 +30,12 @@ import org.junit.jupiter.api.Timeout;
 class EtcdLargeRangeTest {
   private static final int REFUSED = 429;
 
-  private HttpTestNode node;
+  private TestNode node;
   private RawHttpClient http;
 
   @BeforeEach
   void start() {
-    node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+    node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
     http = node.client();
   }
 

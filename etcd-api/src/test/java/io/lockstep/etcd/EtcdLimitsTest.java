@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lockstep.http.fixture.Compaction;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Connection;
-import io.lockstep.http.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Connection;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.kv.command.Level;
 import io.lockstep.testing.Waiting;

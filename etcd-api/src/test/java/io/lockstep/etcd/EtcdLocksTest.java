@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Connection;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.BulkWrites;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Connection;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
@@ -37,12 +38,12 @@ import org.junit.jupiter.api.Timeout;
 class EtcdLocksTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
-  private HttpTestNode node;
+  private TestNode node;
   private RawHttpClient http;
 
   @BeforeEach
   void start() throws IOException {
-    node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+    node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
     http = node.client();
     for (int lease = 10; lease <= 12; lease++) {
       http.post("/v3/lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");

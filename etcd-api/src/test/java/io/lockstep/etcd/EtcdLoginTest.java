@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.frontend.auth.BearerToken;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Connection;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Connection;
-import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange.AddToken;
 import io.lockstep.kv.command.AccessChange.PutUser;

@@ -4,15 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.etcd.fixture.GrpcClient;
 import io.lockstep.etcd.proto.RangeRequest;
 import io.lockstep.etcd.proto.RangeResponse;
 import io.lockstep.etcd.proto.WatchRequest;
 import io.lockstep.etcd.proto.WatchResponse;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.BulkWrites;
-import io.lockstep.http.fixture.GrpcClient;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
@@ -38,7 +39,7 @@ class EtcdLongWorkTest {
   private static final int PERMISSION_DENIED = 7;
   private static final WatchResponse RESPONSE = WatchResponse.getDefaultInstance();
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-  private final HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0), vertx);
+  private final TestNode node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0), vertx);
   private final TestUsers users = new TestUsers(node);
   private final GrpcClient grpc = new GrpcClient(node.port());
 
@@ -53,10 +54,10 @@ class EtcdLongWorkTest {
     WorkerExecutorInternal shared =
         (WorkerExecutorInternal) new LargeResponseLimit(vertx).workers();
     ThreadPoolExecutor workers = (ThreadPoolExecutor) shared.pool().executor();
-    node.client().put("/v1/kv/a", "2".repeat(400_000));
-    node.client().put("/v1/kv/b", "1".repeat(400_000));
+    BulkWrites.putOne(node, "a", "2".repeat(400_000));
+    BulkWrites.putOne(node, "b", "1".repeat(400_000));
     assertEquals("b", firstKeyBy(RangeRequest.SortTarget.VALUE));
-    node.client().put("/v1/kv/c", "0".repeat(400_000));
+    BulkWrites.putOne(node, "c", "0".repeat(400_000));
     assertEquals("a", firstKeyBy(RangeRequest.SortTarget.MOD));
     assertEquals(0, workers.getLargestPoolSize());
     assertEquals("c", firstKeyBy(RangeRequest.SortTarget.VALUE));

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.etcd.fixture.GrpcClient;
 import io.lockstep.etcd.proto.CompactionRequest;
 import io.lockstep.etcd.proto.DeleteRangeRequest;
 import io.lockstep.etcd.proto.PutRequest;
@@ -11,9 +13,8 @@ import io.lockstep.etcd.proto.PutResponse;
 import io.lockstep.etcd.proto.WatchCreateRequest;
 import io.lockstep.etcd.proto.WatchRequest;
 import io.lockstep.etcd.proto.WatchResponse;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.GrpcClient;
-import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class EtcdPastEventsTest {
   @Test
   @InGroup(Group.SERVER)
   void nodeSendsPastEventsInBatches() {
-    try (HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0))) {
+    try (TestNode node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0))) {
       check(node.port());
       try (GrpcClient withDefaultLimit = new GrpcClient(node.port())) {
         long last = put(withDefaultLimit, "large", 1 << 20, 5);

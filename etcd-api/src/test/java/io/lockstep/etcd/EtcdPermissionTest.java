@@ -5,13 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.etcd.fixture.EtcdNodes;
 import io.lockstep.etcd.gateway.GrpcProxy;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Connection;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Connection;
-import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
@@ -34,14 +35,14 @@ import org.junit.jupiter.api.Timeout;
 class EtcdPermissionTest {
   private static final String WRONG = "Authorization: lockstep_0123_wrong";
 
-  private HttpTestNode node;
+  private TestNode node;
   private RawHttpClient http;
   private TestUsers users;
   private String administrator;
 
   @BeforeEach
   void start() {
-    node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+    node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
     http = node.client();
     users = new TestUsers(node);
     administrator = users.administrator();

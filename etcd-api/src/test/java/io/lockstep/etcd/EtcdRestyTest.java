@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Connection;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.Compaction;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Connection;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -35,12 +36,12 @@ class EtcdRestyTest {
           + "\"keys_only\":false,\"count_only\":false,\"min_mod_revision\":0,"
           + "\"max_mod_revision\":0,\"min_create_revision\":0,\"max_create_revision\":0";
 
-  private HttpTestNode node;
+  private TestNode node;
   private RawHttpClient http;
 
   @BeforeEach
   void start() {
-    node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+    node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
     http = node.client();
   }
 

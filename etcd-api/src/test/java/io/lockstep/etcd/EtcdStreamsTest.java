@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.etcd.fixture.GrpcClient;
+import io.lockstep.etcd.fixture.GrpcClient.Call;
+import io.lockstep.etcd.fixture.GrpcClient.Status;
 import io.lockstep.etcd.proto.DeleteRangeRequest;
 import io.lockstep.etcd.proto.DeleteRangeResponse;
 import io.lockstep.etcd.proto.Event;
@@ -23,16 +27,13 @@ import io.lockstep.etcd.proto.WatchCreateRequest;
 import io.lockstep.etcd.proto.WatchProgressRequest;
 import io.lockstep.etcd.proto.WatchRequest;
 import io.lockstep.etcd.proto.WatchResponse;
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestTrio;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.frontend.server.HttpOptions.Sizes;
 import io.lockstep.frontend.server.HttpOptions.Times;
-import io.lockstep.http.fixture.Compaction;
-import io.lockstep.http.fixture.GrpcClient;
-import io.lockstep.http.fixture.GrpcClient.Call;
-import io.lockstep.http.fixture.GrpcClient.Status;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestUsers;
-import io.lockstep.http.fixture.Trio;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
@@ -67,7 +68,7 @@ class EtcdStreamsTest {
   /** The memory for the watches of a node: enough for about 3,000. */
   private static final int WATCH_BYTES = 2 << 20;
 
-  private static Trio trio;
+  private static TestTrio<TestNode> trio;
   private static GrpcClient leader;
   private static GrpcClient follower;
 
@@ -94,7 +95,7 @@ class EtcdStreamsTest {
             usual.connectionsMax(),
             usual.connectionsPerAddressMax());
     Times times = new Times(10_000, 10_000, 75_000, 60_000, 300, 1_000);
-    trio = new Trio(new HttpOptions("127.0.0.1", 0, 1, sizes, times, List.of()));
+    trio = EtcdNodes.trio(new HttpOptions("127.0.0.1", 0, 1, sizes, times, List.of()));
     leader = new GrpcClient(trio.leader.port());
     follower = new GrpcClient(trio.follower.port());
     oldWatch = follower.start(WATCH).send(PROGRESS);
@@ -234,7 +235,7 @@ class EtcdStreamsTest {
 
   @Test
   void progressRequestKeepsAnIdleWatchWhoseStartIsCompacted() {
-    try (HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+    try (TestNode node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
         GrpcClient client = new GrpcClient(node.port())) {
       Compaction.keepRevisions(node, 1);
       Call stream = client.start(WATCH);
@@ -451,7 +452,7 @@ class EtcdStreamsTest {
 
   @Test
   void streamNeedsOnlyThePermissionsOfItsOpenWatches() {
-    try (HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+    try (TestNode node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
         GrpcClient client = new GrpcClient(node.port())) {
       TestUsers users = new TestUsers(node);
       String token = users.user("app", mayRead("a/"), mayRead("b/"));

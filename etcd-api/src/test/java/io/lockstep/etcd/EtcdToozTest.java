@@ -2,7 +2,9 @@ package io.lockstep.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockstep.http.fixture.Trio;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestTrio;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.io.IOException;
@@ -65,12 +67,13 @@ class EtcdToozTest {
         || !Files.isDirectory(PACKAGES.resolve("etcd3gw"))) {
       Assumptions.abort("needs tooz (Debian packages python3-tooz and python3-etcd3gw)");
     }
-    try (Trio trio = new Trio()) {
+    try (TestTrio<TestNode> trio = EtcdNodes.trio()) {
       assertEquals(EXPECTED, runScript(trio));
     }
   }
 
-  private static String runScript(Trio trio) throws IOException, InterruptedException {
+  private static String runScript(TestTrio<TestNode> trio)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("/usr/bin/python3", "-"));
     trio.nodes.forEach(node -> command.add(Integer.toString(node.port())));
     Process python =

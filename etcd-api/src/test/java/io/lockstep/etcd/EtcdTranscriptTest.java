@@ -3,7 +3,7 @@ package io.lockstep.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.frontend.fixture.TestNode;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,7 +29,7 @@ class EtcdTranscriptTest {
               .toList();
     }
     int requests = 0;
-    try (HttpTestNode node = EtcdDifferentialTest.node()) {
+    try (TestNode node = EtcdDifferentialTest.node()) {
       EtcdSide side = new EtcdSide(node.client());
       for (int i = 0; i < lines.size(); i++) {
         String line = lines.get(i);

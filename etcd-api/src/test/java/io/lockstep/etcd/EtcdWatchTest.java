@@ -3,16 +3,18 @@ package io.lockstep.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Connection;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.BulkWrites;
-import io.lockstep.http.fixture.Compaction;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Connection;
 import io.lockstep.kv.command.Command;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,12 +24,12 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the format of watches: each message is one line, one JSON object and one chunk. */
 @Timeout(60)
 class EtcdWatchTest {
-  private HttpTestNode node;
+  private TestNode node;
   private RawHttpClient http;
 
   @BeforeEach
   void start() {
-    node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+    node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
     http = node.client();
   }
 
@@ -56,7 +58,19 @@ class EtcdWatchTest {
   }
 
   private void put(String key, String value) throws IOException {
-    http.put("/v1/kv/" + key, value);
+    write("put", "{'key':'" + base64(key) + "','value':'" + base64(value) + "'}");
+  }
+
+  private void delete(String key) throws IOException {
+    write("deleterange", "{'key':'" + base64(key) + "'}");
+  }
+
+  private void write(String call, String body) throws IOException {
+    assertEquals(200, http.post("/v3/kv/" + call, body.replace('\'', '"')).status());
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 
   @Test
@@ -65,11 +79,11 @@ class EtcdWatchTest {
       assertEquals("{'result':{'header':{'revision':'1'},'created':true}}", next(watch));
       put("other", "x");
       put("a", "1");
-      http.delete("/v1/kv/a");
       assertEquals(
           "{'result':{'header':{'revision':'3'},'events':[{'kv':{'key':'YQ==',"
               + "'create_revision':'3','mod_revision':'3','version':'1','value':'MQ=='}}]}}",
           next(watch));
+      delete("a");
       assertEquals(
           "{'result':{'header':{'revision':'4'},'events':[{'type':'DELETE','kv':{'key':'YQ==',"
               + "'mod_revision':'4'}}]}}",
@@ -123,7 +137,7 @@ class EtcdWatchTest {
       assertEquals("{'result':{'header':{'revision':'1'},'watch_id':'-1'}}", next(watch));
       put("a", "1");
       put("b", "1");
-      http.delete("/v1/kv/b");
+      delete("b");
       put("c", "1");
       assertTrue(next(watch).contains("'watch_id':'1','events':[{'type':'DELETE'"));
       assertTrue(next(watch).contains("'watch_id':'7','events':[{'kv':{'key':'Yw=='"));
@@ -261,7 +275,7 @@ class EtcdWatchTest {
     HttpOptions.Times hourly =
         new HttpOptions.Times(10_000, 10_000, 75_000, 60_000, 3_600_000, 1_000);
     node =
-        HttpTestNode.lone(
+        EtcdNodes.lone(
             new HttpOptions("127.0.0.1", 0, 1, HttpOptions.Sizes.DEFAULT, hourly, List.of())
                 .withEtcdProgress(100));
     http = node.client();

@@ -6,16 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestTrio;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.BulkWrites;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.TestUsers;
-import io.lockstep.http.fixture.Trio;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.Role;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
@@ -39,14 +41,13 @@ class LinearizableTxnTest {
   private static final String ONE_GET = json("{'success':[" + GET + "]}");
   private static final String FIRST_VALUE = "/responses/0/response_range/kvs/0/value";
 
-  @AutoClose
-  private final HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+  @AutoClose private final TestNode node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
 
   private final RawHttpClient http = node.client();
 
   @Test
   void conditionsAndNestedGetsNeedNoEntry() throws IOException {
-    http.put("/v1/kv/a", "1");
+    BulkWrites.putOne(node, "a", "1");
     String gets = String.join(",", Collections.nCopies(100, GET));
     String isAbsent = "{'key':'" + base64("a") + "','target':'VERSION','version':0}";
     String nested = "{'request_txn':{'success':[" + gets + "]}}";
@@ -70,7 +71,7 @@ class LinearizableTxnTest {
     String exists = "{'key':'" + base64("a") + "','target':'VERSION','version':1}";
     String nested = "{'request_txn':{'success':[" + put + "]}}";
     http.post(TXN, json("{'compare':[" + exists + "],'failure':[" + nested + "]}"));
-    assertEquals("2", http.get("/v1/kv/a?raw").text());
+    assertEquals(base64("2"), http.post(TXN, ONE_GET).json().at(FIRST_VALUE).asText());
   }
 
   /** Only the node's estimate of the cluster time moves, so the lease stays in the state. */
@@ -89,7 +90,7 @@ class LinearizableTxnTest {
   @Test
   void keyOfAnOverdueLeaseIsGone() throws IOException {
     Duration step = Duration.ofMinutes(10);
-    try (HttpTestNode aging = HttpTestNode.aging(step)) {
+    try (TestNode aging = EtcdNodes.aging(step)) {
       RawHttpClient client = aging.client();
       client.post("/v3/lease/grant", json("{'TTL':300,'ID':1}"));
       String put = "{'key':'" + base64("a") + "','value':'" + base64("1") + "','lease':1}";
@@ -105,8 +106,9 @@ class LinearizableTxnTest {
   @Test
   void largeReadGoesThroughTheLogAndCountsOnceAgainstTheRate() throws IOException {
     BulkWrites.put(node, "k", 5_000);
-    String user = new TestUsers(node).user("slow");
-    http.put("/v1/quotas/users/slow", json("{'requests_per_second':2}"));
+    TestUsers users = new TestUsers(node);
+    String user = users.user("slow");
+    users.limit("slow", QuotaLimit.REQUESTS_PER_SECOND, 2);
     node.clock.stop();
     String range = "{'key':'" + base64("k") + "','range_end':'" + base64("l") + "'}";
     long index = node.coordinator.view().appliedIndex();
@@ -119,22 +121,22 @@ class LinearizableTxnTest {
 
   @Test
   void nodeThatIsBehindLeavesTheTransactionToTheLog() throws IOException {
-    http.put("/v1/kv/a", "1");
+    BulkWrites.putOne(node, "a", "1");
     node.behind = true;
     assertEquals(base64("1"), http.post(TXN, ONE_GET).json().at(FIRST_VALUE).asText());
   }
 
   @Test
   void laggingFollowerShowsTheLatestValueAndPermissions() throws Throwable {
-    try (Trio trio = new Trio()) {
+    try (TestTrio<TestNode> trio = EtcdNodes.trio()) {
       TestUsers users = new TestUsers(trio.leader);
-      String boss = users.administrator();
+      users.administrator();
       String reader = users.user("reader", ExampleCall.permission(ObjectKind.KEY, "read"));
       users.mode(AuthMode.ENFORCE);
       assertEquals(200, trio.follower.client().post(TXN, ONE_GET, reader, PATIENT).status());
 
       Response latest =
-          readBehind(trio.follower, reader, () -> trio.leader.client().put("/v1/kv/a", "2", boss));
+          readBehind(trio.follower, reader, () -> BulkWrites.putOne(trio.leader, "a", "2"));
       assertEquals(base64("2"), latest.json().at(FIRST_VALUE).asText());
 
       AccessChange revocation = new AccessChange.PutRole(new Role("role-of-reader", List.of()));
@@ -143,7 +145,7 @@ class LinearizableTxnTest {
   }
 
   /** Sends a transaction after a change, which the follower applies only while it waits. */
-  private static Response readBehind(HttpTestNode follower, String user, Executable change)
+  private static Response readBehind(TestNode follower, String user, Executable change)
       throws Throwable {
     try (RawHttpClient.Connection connection = follower.client().connect()) {
       Runnable resume = follower.pauseApplying();

@@ -1,6 +1,6 @@
 package io.lockstep.etcd;
 
-import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.lockstep.frontend.fixture.TestCertificates;
+import io.lockstep.frontend.fixture.TestNetwork;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestCertificates;
-import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.TlsSource;
 import io.lockstep.service.LevelSupport;

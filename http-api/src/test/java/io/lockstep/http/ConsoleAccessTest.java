@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.PathProxy;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.tree.TreeWriter;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;

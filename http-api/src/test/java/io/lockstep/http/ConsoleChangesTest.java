@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.http.fixture.Compaction;
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.PathProxy;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package io.lockstep.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockstep.http.fixture.Compaction;
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.tree.TreeWriter;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;

@@ -2,8 +2,8 @@ package io.lockstep.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import java.io.IOException;

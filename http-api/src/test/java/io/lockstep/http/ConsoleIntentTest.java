@@ -2,8 +2,8 @@ package io.lockstep.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestUsers;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

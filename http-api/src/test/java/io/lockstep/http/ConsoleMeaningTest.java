@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestUsers;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -3,9 +3,9 @@ package io.lockstep.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.frontend.fixture.TestCertificates;
+import io.lockstep.frontend.fixture.TestNetwork;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestCertificates;
-import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.PredecessorMember;

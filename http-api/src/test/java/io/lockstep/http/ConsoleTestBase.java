@@ -3,12 +3,12 @@ package io.lockstep.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.Browser;
 import io.lockstep.http.fixture.ConsolePage;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.io.IOException;

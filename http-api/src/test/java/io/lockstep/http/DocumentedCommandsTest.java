@@ -3,8 +3,8 @@ package io.lockstep.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.frontend.fixture.Compaction;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import java.io.IOException;
 import java.nio.file.Files;

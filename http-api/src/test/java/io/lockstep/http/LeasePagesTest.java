@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.BulkWrites;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.command.AccessChange.PutRole;
 import io.lockstep.kv.command.AccessChange.PutUser;
 import io.lockstep.kv.command.AuthMode;

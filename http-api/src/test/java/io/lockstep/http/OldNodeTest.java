@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.frontend.auth.BearerToken;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.RawHttpClient.Stream;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.RawHttpClient.Stream;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.command.AccessChange.AddToken;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.testing.Group;

@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.TestCertificates;
+import io.lockstep.frontend.fixture.TestNetwork;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestCertificates;
-import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.util.List;

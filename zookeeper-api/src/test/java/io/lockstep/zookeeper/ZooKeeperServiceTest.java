@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.lockstep.frontend.fixture.TestCertificates;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestTrio;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.server.GradualStop;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestCertificates;
-import io.lockstep.http.fixture.TestUsers;
-import io.lockstep.http.fixture.Trio;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;
@@ -90,7 +90,7 @@ class ZooKeeperServiceTest {
     logger.detachAppender(appender);
   }
 
-  private static int serve(HttpTestNode node, int port) {
+  private static int serve(TestNode node, int port) {
     return new ZooKeeperService(
             node.http, node.coordinator, SessionTimeouts.DEFAULT, PortRules.DEFAULT)
         .start(HOST, port)
@@ -125,7 +125,7 @@ class ZooKeeperServiceTest {
   void apachesClientHasAConversation() throws Exception {
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
     List<ACL> open = ZooDefs.Ids.OPEN_ACL_UNSAFE;
-    try (HttpTestNode node = HttpTestNode.lone(PLAIN)) {
+    try (TestNode node = TestNode.withoutRoutes(PLAIN)) {
       ZooKeeper client = new ZooKeeper(HOST + ":" + serve(node, 0), WAIT_MILLIS, null);
       try {
         Stat stat = new Stat();
@@ -171,7 +171,7 @@ class ZooKeeperServiceTest {
 
   @Test
   void badFramesFillNoLog() throws Exception {
-    try (HttpTestNode node = HttpTestNode.lone(PLAIN)) {
+    try (TestNode node = TestNode.withoutRoutes(PLAIN)) {
       int port = serve(node, 0);
       node.clock.stop();
       for (int i = 0; i < 50; i++) {
@@ -186,7 +186,7 @@ class ZooKeeperServiceTest {
 
   @Test
   void connectionsShareTheLimitOfTheHttpApiAndEndWithIt() throws Exception {
-    try (HttpTestNode node = HttpTestNode.lone(PLAIN.withConnections(1, 1))) {
+    try (TestNode node = TestNode.withoutRoutes(PLAIN.withConnections(1, 1))) {
       int port = serve(node, 0);
       try (Socket first = new Socket(InetAddress.getLoopbackAddress(), port)) {
         assertTrue(opensSession(first));
@@ -203,7 +203,7 @@ class ZooKeeperServiceTest {
 
   @Test
   void portInUseFailsTheStart() throws Exception {
-    try (HttpTestNode node = HttpTestNode.lone(PLAIN);
+    try (TestNode node = TestNode.withoutRoutes(PLAIN);
         ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletionException failure =
           assertThrows(CompletionException.class, () -> serve(node, taken.getLocalPort()));
@@ -216,7 +216,7 @@ class ZooKeeperServiceTest {
     TestCertificates prod = TestCertificates.PROD;
     TlsSource source = TlsSource.of(prod.node());
     Vertx vertx = Vertx.vertx();
-    try (HttpTestNode node = HttpTestNode.lone(PLAIN.withTls(source), vertx)) {
+    try (TestNode node = TestNode.withoutRoutes(PLAIN.withTls(source), vertx)) {
       int port = serve(node, 0);
       assertEquals("", exchange(port, "ruok"));
       assertEquals(1, linesWith("this port speaks TLS"));
@@ -252,7 +252,7 @@ class ZooKeeperServiceTest {
     TestCertificates prod = TestCertificates.PROD;
     TlsIdentity ofBob = TestCertificates.load(prod.authority().user("bob"));
     Vertx vertx = Vertx.vertx();
-    try (HttpTestNode node = HttpTestNode.lone(PLAIN.withTls(TlsSource.of(prod.node())), vertx)) {
+    try (TestNode node = TestNode.withoutRoutes(PLAIN.withTls(TlsSource.of(prod.node())), vertx)) {
       TestUsers users = new TestUsers(node);
       Permission app =
           new Permission(ObjectKind.TREE, TreeAccess.subtree("/app"), true, true, false);
@@ -291,8 +291,8 @@ class ZooKeeperServiceTest {
   @Test
   void stoppingNodeEndsManyConnectionsInTurn() throws Exception {
     List<Socket> clients = new ArrayList<>();
-    try (Trio trio = new Trio()) {
-      HttpTestNode node = trio.follower;
+    try (TestTrio<TestNode> trio = TestTrio.withoutRoutes()) {
+      TestNode node = trio.follower;
       int port = serve(node, 0);
       for (int i = 0; i < 200; i++) {
         clients.add(new Socket(InetAddress.getLoopbackAddress(), port));

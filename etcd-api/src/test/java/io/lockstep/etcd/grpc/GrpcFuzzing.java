@@ -8,7 +8,7 @@ import io.lockstep.etcd.EtcdJsonFuzzing;
 import io.lockstep.etcd.EtcdMethod;
 import io.lockstep.etcd.EtcdMethods;
 import io.lockstep.etcd.gateway.ProtoJsonReader;
-import io.lockstep.http.fuzz.Parsing;
+import io.lockstep.frontend.fuzz.Parsing;
 import io.lockstep.http.fuzz.RequestSeeds;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;

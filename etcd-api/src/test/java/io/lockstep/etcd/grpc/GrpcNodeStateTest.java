@@ -11,6 +11,11 @@ import static io.lockstep.etcd.grpc.GrpcTest.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.etcd.fixture.GrpcClient;
+import io.lockstep.etcd.fixture.GrpcClient.Call;
+import io.lockstep.etcd.fixture.GrpcClient.Status;
+import io.lockstep.etcd.port.EtcdPaths;
 import io.lockstep.etcd.proto.AuthenticateRequest;
 import io.lockstep.etcd.proto.HealthCheckRequest;
 import io.lockstep.etcd.proto.HealthCheckResponse;
@@ -21,17 +26,13 @@ import io.lockstep.etcd.proto.RangeRequest;
 import io.lockstep.etcd.proto.WatchCreateRequest;
 import io.lockstep.etcd.proto.WatchRequest;
 import io.lockstep.etcd.proto.WatchResponse;
+import io.lockstep.frontend.fixture.RawHttp2Client;
+import io.lockstep.frontend.fixture.TestCertificates;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestTrio;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.port.StartingService;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.GrpcClient;
-import io.lockstep.http.fixture.GrpcClient.Call;
-import io.lockstep.http.fixture.GrpcClient.Status;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttp2Client;
-import io.lockstep.http.fixture.TestCertificates;
-import io.lockstep.http.fixture.TestProtocols;
-import io.lockstep.http.fixture.TestUsers;
-import io.lockstep.http.fixture.Trio;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;
@@ -69,7 +70,7 @@ class GrpcNodeStateTest {
 
   @Test
   void onlyCallsThatRequireALeaderEndWithoutOne() {
-    try (Trio trio = new Trio();
+    try (TestTrio<TestNode> trio = EtcdNodes.trio();
         GrpcClient grpc = new GrpcClient(trio.follower.port())) {
       long start = System.nanoTime();
       Call strict = watch(grpc, "hasleader: true");
@@ -97,7 +98,7 @@ class GrpcNodeStateTest {
 
   @Test
   void healthFollowsTheNodeAndStreamsEndWhenItStops() {
-    try (HttpTestNode node = HttpTestNode.lone(OPTIONS);
+    try (TestNode node = EtcdNodes.lone(OPTIONS);
         GrpcClient grpc = new GrpcClient(node.port())) {
       HealthCheckResponse empty = HealthCheckResponse.getDefaultInstance();
       Call health = grpc.call(HEALTH + "Watch", SERVER);
@@ -126,8 +127,8 @@ class GrpcNodeStateTest {
       StartingService.listen(
               vertx,
               options,
-              HttpTestNode.newGate(),
-              TestProtocols.PATHS,
+              TestNode.newGate(),
+              List.of(new EtcdPaths()),
               new NodeId("n1"),
               () -> "waits for n2")
           .await();
@@ -146,7 +147,7 @@ class GrpcNodeStateTest {
 
   @Test
   void recoveringNodeCompletesNoConnection() throws IOException {
-    try (HttpTestNode node = HttpTestNode.lone(OPTIONS);
+    try (TestNode node = EtcdNodes.lone(OPTIONS);
         GrpcClient grpc = new GrpcClient(node.port())) {
       node.recovery = RecoveryStatus.UNVERIFIED;
       assertClosesWithoutSettings(node.port());
@@ -164,7 +165,7 @@ class GrpcNodeStateTest {
 
   @Test
   void tokenDecidesEachCallAndRefusalsAreCountedAndAudited() {
-    try (HttpTestNode node = HttpTestNode.lone(OPTIONS);
+    try (TestNode node = EtcdNodes.lone(OPTIONS);
         GrpcClient grpc = new GrpcClient(node.port())) {
       TestUsers users = new TestUsers(node);
       users.administrator();
@@ -201,7 +202,7 @@ class GrpcNodeStateTest {
             .setTrustOptions(certificates.user().trust());
     HttpClientOptions known =
         new HttpClientOptions(anonymous).setKeyCertOptions(certificates.user().keyCert());
-    try (HttpTestNode node = HttpTestNode.lone(OPTIONS.withTls(TlsSource.of(certificates.node())));
+    try (TestNode node = EtcdNodes.lone(OPTIONS.withTls(TlsSource.of(certificates.node())));
         GrpcClient stranger = new GrpcClient(node.port(), anonymous);
         GrpcClient alice = new GrpcClient(node.port(), known)) {
       assertEquals(Status.OK, alice.call(RANGE, below("a")).status());

@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import io.lockstep.etcd.fixture.EtcdNodes;
+import io.lockstep.etcd.fixture.GrpcClient;
+import io.lockstep.etcd.fixture.GrpcClient.Call;
+import io.lockstep.etcd.fixture.GrpcClient.Status;
 import io.lockstep.etcd.proto.HealthCheckRequest;
 import io.lockstep.etcd.proto.HealthCheckResponse;
 import io.lockstep.etcd.proto.HealthCheckResponse.ServingStatus;
@@ -22,10 +26,8 @@ import io.lockstep.etcd.proto.RequestOp;
 import io.lockstep.etcd.proto.SnapshotRequest;
 import io.lockstep.etcd.proto.SnapshotResponse;
 import io.lockstep.etcd.proto.TxnRequest;
-import io.lockstep.http.fixture.GrpcClient;
-import io.lockstep.http.fixture.GrpcClient.Call;
-import io.lockstep.http.fixture.GrpcClient.Status;
-import io.lockstep.http.fixture.LoneNode;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.testing.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.security.MessageDigest;
@@ -35,7 +37,6 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,17 +51,19 @@ class GrpcTest {
   private static final String TXN = "/etcdserverpb.KV/Txn";
   private static final String LOCK = "/v3lockpb.Lock/Lock";
 
-  @RegisterExtension static final LoneNode NODE = LoneNode.standard();
+  private static TestNode node;
   private static GrpcClient grpc;
 
   @BeforeAll
   static void connect() {
-    grpc = new GrpcClient(NODE.node().port());
+    node = EtcdNodes.lone(HttpOptions.listen("127.0.0.1", 0));
+    grpc = new GrpcClient(node.port());
   }
 
   @AfterAll
   static void disconnect() {
     grpc.close();
+    node.close();
   }
 
   static ByteString bytes(String text) {

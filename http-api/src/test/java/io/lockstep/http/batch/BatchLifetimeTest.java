@@ -16,11 +16,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lockstep.frontend.fixture.RawHttp2Client;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttp2Client;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.testing.Waiting;
 import java.io.EOFException;

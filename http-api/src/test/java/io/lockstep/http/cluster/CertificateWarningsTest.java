@@ -3,7 +3,7 @@ package io.lockstep.http.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.TestCertificates;
+import io.lockstep.frontend.fixture.TestCertificates;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.TestNetwork;
 import io.lockstep.frontend.port.StartingService;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestProtocols;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.kv.command.Level;

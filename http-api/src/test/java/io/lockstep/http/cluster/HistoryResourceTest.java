@@ -2,10 +2,10 @@ package io.lockstep.http.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,8 @@ package io.lockstep.http.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.frontend.fuzz.CheckedApplier;
+import io.lockstep.frontend.fuzz.Parsing;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.lockstep.frontend.fuzz.FuzzTarget;
+import io.lockstep.frontend.fuzz.Parsing;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +31,7 @@ class FuzzRegressionTest {
   }
 
   static List<FuzzTarget> targets() {
-    return FuzzTarget.OF_HTTP_API;
+    return HttpFuzzTargets.ALL;
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.lockstep.http.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.frontend.fuzz.FuzzTarget;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,7 +28,7 @@ public final class FuzzRun {
 
   /** Creates a run that knows the targets of this module, and these further ones. */
   public FuzzRun(List<FuzzTarget> further) {
-    targets = Stream.concat(FuzzTarget.OF_HTTP_API.stream(), further.stream()).toList();
+    targets = Stream.concat(HttpFuzzTargets.ALL.stream(), further.stream()).toList();
   }
 
   /** Writes the seeds of the named targets into the directory {@code corpus/TARGET}. */

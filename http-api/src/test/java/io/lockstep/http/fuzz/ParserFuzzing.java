@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.frontend.auth.BearerToken;
+import io.lockstep.frontend.fuzz.CheckedApplier;
+import io.lockstep.frontend.fuzz.Parsing;
 import io.lockstep.frontend.request.Base64Text;
 import io.lockstep.frontend.request.Consistency;
 import io.lockstep.frontend.request.Durations;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Row;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.testing.Waiting;

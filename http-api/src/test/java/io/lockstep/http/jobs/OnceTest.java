@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.LoneNode;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Row;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;

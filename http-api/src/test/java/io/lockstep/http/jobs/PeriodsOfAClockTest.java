@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
 import java.io.IOException;
 import java.time.Instant;
 import org.junit.jupiter.api.AutoClose;

@@ -3,9 +3,9 @@ package io.lockstep.http.keys;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.http.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.LoneNode;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.RawHttpClient.Stream;
 import io.lockstep.http.fixture.LoneNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.RawHttpClient.Stream;
 import io.lockstep.http.fixture.Row;
 import io.lockstep.testing.Waiting;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.lockstep.http.keys;
 
+import io.lockstep.frontend.fuzz.CheckedApplier;
+import io.lockstep.frontend.fuzz.Parsing;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.ProblemException;
-import io.lockstep.http.fuzz.CheckedApplier;
-import io.lockstep.http.fuzz.Parsing;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;

@@ -5,9 +5,9 @@ import static io.lockstep.http.fixture.Row.success;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.Row;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

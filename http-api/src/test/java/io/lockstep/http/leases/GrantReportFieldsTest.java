@@ -2,9 +2,9 @@ package io.lockstep.http.leases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.http.fixture.LoneNode;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.command.GrantReport;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LostGrant;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.BulkWrites;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.SessionOrigin;

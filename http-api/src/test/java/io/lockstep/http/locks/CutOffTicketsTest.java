@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.testing.Waiting;
 import java.io.EOFException;

@@ -1,9 +1,9 @@
 package io.lockstep.http.openapi;
 
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.raft.NodeId;
 import io.lockstep.testing.Waiting;

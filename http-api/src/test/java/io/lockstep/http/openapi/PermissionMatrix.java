@@ -3,10 +3,10 @@ package io.lockstep.http.openapi;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.openapi.Description.Operation;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;

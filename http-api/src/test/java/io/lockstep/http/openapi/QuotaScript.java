@@ -1,8 +1,8 @@
 package io.lockstep.http.openapi;
 
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.quota.QuotaTable;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;

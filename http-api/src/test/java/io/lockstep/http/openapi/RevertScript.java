@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.http.fixture.Compaction;
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;

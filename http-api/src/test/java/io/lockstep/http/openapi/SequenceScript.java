@@ -1,8 +1,8 @@
 package io.lockstep.http.openapi;
 
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;

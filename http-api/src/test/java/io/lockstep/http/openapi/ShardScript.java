@@ -1,8 +1,8 @@
 package io.lockstep.http.openapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.lockstep.http.openapi;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.util.Base64;

@@ -1,7 +1,7 @@
 package io.lockstep.http.openapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.http.fixture.Compaction;
+import io.lockstep.frontend.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.tree.TreeWriter;
 import io.lockstep.kv.tree.Acl;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.http.openapi.Description.Operation;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.lockstep.http.shards;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.LoneNode;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.stream.Collectors;

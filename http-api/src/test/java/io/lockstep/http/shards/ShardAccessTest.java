@@ -5,10 +5,10 @@ import static io.lockstep.http.shards.Groups.ok;
 import static io.lockstep.http.shards.Groups.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Stream;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.LoneNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Stream;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.http.fixture.Compaction;
-import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;

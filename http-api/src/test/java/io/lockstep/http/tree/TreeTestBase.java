@@ -3,9 +3,9 @@ package io.lockstep.http.tree;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.tree.Acl;

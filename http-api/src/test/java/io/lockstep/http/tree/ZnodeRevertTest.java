@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.kv.command.TreeStep;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;

@@ -8,23 +8,27 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.frontend.auth.RefusedRequests;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Role;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.access.SecuredPort.Client;
 import io.lockstep.zookeeper.wire.OpCode;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
@@ -303,19 +307,17 @@ class PermissionsTest {
     client.create("/apps/app", "/other");
     client.zk().getData("/other", false, null);
 
-    List<String> needs = new ArrayList<>();
-    port.node
-        .client()
-        .get("/v1/auth", port.administrator)
-        .json()
-        .get("would_refuse")
-        .forEach(one -> needs.add(one.get("route").asText() + " " + one.get("needs")));
+    Map<String, Need> needs =
+        port.node.http.context().requireAccess().refused().list().stream()
+            .map(RefusedRequests.Count::kind)
+            .collect(Collectors.toMap(RefusedRequests.Kind::route, RefusedRequests.Kind::missing));
 
+    Bytes other = Bytes.utf8("/other");
     assertEquals(
-        Set.of(
-            "zookeeper create {\"on\":\"tree\",\"may\":\"write\",\"name\":\"/other\"}",
-            "zookeeper get_data {\"on\":\"tree\",\"may\":\"read\",\"name\":\"/other\"}"),
-        Set.copyOf(needs));
+        Map.of(
+            "zookeeper create", new Need.OnName(ObjectKind.TREE, Verb.WRITE, other),
+            "zookeeper get_data", new Need.OnName(ObjectKind.TREE, Verb.READ, other)),
+        needs);
   }
 
   @Test

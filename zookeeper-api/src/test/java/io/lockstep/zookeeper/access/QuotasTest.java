@@ -2,7 +2,6 @@ package io.lockstep.zookeeper.access;
 
 import static io.lockstep.zookeeper.access.SecuredPort.subtree;
 import static io.lockstep.zookeeper.access.SecuredPort.tokenIn;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,10 +31,8 @@ class QuotasTest {
     port.close();
   }
 
-  private void limit(QuotaLimit limit, long max) throws Exception {
-    String body = "{\"" + limit.text() + "\":" + max + "}";
-    var response = port.node.client().put("/v1/quotas/users/app", body, port.administrator);
-    assertEquals(2, response.status() / 100, response::text);
+  private void limit(QuotaLimit limit, long max) {
+    port.users.limit("app", limit, max);
   }
 
   @Test

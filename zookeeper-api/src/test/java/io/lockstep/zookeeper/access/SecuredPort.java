@@ -1,8 +1,8 @@
 package io.lockstep.zookeeper.access;
 
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
-import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;
@@ -25,7 +25,7 @@ import org.apache.zookeeper.ZooKeeper;
 
 /** A node that enforces permissions, with its users and with Apache's clients. */
 final class SecuredPort implements AutoCloseable {
-  final HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+  final TestNode node = TestNode.withoutRoutes(HttpOptions.listen("127.0.0.1", 0));
   final TestUsers users = new TestUsers(node);
   final String administrator = users.administrator();
   final int port;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fuzz.FuzzTarget;
+import io.lockstep.frontend.fuzz.FuzzTarget;
 import io.lockstep.kv.command.WriteOutcome;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;

@@ -3,8 +3,8 @@ package io.lockstep.zookeeper.fuzz;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.lockstep.http.fuzz.CheckedApplier;
-import io.lockstep.http.fuzz.Parsing;
+import io.lockstep.frontend.fuzz.CheckedApplier;
+import io.lockstep.frontend.fuzz.Parsing;
 import io.lockstep.kv.apply.EntryApplier;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.Command;

@@ -1,6 +1,6 @@
 package io.lockstep.zookeeper.fuzz;
 
-import io.lockstep.http.fuzz.FuzzTarget;
+import io.lockstep.frontend.fuzz.FuzzTarget;
 import java.util.List;
 
 /** The fuzz targets of ZooKeeper's protocol. */

@@ -2,8 +2,8 @@ package io.lockstep.zookeeper.session;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.HttpTestNode;
-import java.io.IOException;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.TestNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 
 /** The state that the feed of a loop keeps in memory. */
 class EventFeedTest {
-  @AutoClose private final HttpTestNode node = TestLoop.loneNode();
+  @AutoClose private final TestNode node = TestLoop.loneNode();
 
   @Test
-  void loadThatBeginsWhileTheFeedWorksReplacesItsState() throws IOException {
-    node.client().put("/v1/kv/k", "v");
+  void loadThatBeginsWhileTheFeedWorksReplacesItsState() {
+    BulkWrites.putOne(node, "k", "v");
     TestLoop loop = new TestLoop(node);
     EventFeed feed = new EventFeed(node.coordinator::view, loop, loop.sessions.watches, () -> {});
     List<Runnable> endLoad = new ArrayList<>();

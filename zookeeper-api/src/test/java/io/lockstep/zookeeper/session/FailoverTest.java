@@ -6,7 +6,8 @@ import static io.lockstep.zookeeper.session.TestClient.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.Trio;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestTrio;
 import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.wire.OpCode;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Sessions at the followers of a cluster. */
 class FailoverTest {
-  @AutoClose private final Trio trio = new Trio();
+  @AutoClose private final TestTrio<TestNode> trio = TestTrio.withoutRoutes();
 
   @Test
   void writesWithAnUnknownOutcomeTakeEffectOnceAndKeepTheConnection() {

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Back-pressure, the limits on memory, and large work in steps. */
 class LimitsTest {
-  @AutoClose private final HttpTestNode node = TestLoop.loneNode();
+  @AutoClose private final TestNode node = TestLoop.loneNode();
 
   private static List<String> paths(String prefix, int from, int count) {
     return IntStream.range(from, from + count).mapToObj(i -> prefix + (1_000_000 + i)).toList();

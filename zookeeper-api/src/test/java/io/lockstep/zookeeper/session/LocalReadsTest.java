@@ -4,7 +4,8 @@ import static io.lockstep.zookeeper.session.TestClient.newNode;
 import static io.lockstep.zookeeper.session.TestClient.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockstep.http.fixture.Trio;
+import io.lockstep.frontend.fixture.TestNode;
+import io.lockstep.frontend.fixture.TestTrio;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.testing.Waiting;
 import io.lockstep.zookeeper.access.PortRules;
@@ -20,7 +21,7 @@ class LocalReadsTest {
   private static final PortRules LOCAL =
       new PortRules(PortRules.DEFAULT.requestBytesMax(), PortRules.ClientAuth.NEED, true, null);
 
-  @AutoClose private final Trio trio = new Trio();
+  @AutoClose private final TestTrio<TestNode> trio = TestTrio.withoutRoutes();
   private final TestClient writer = TestClient.open(new TestLoop(trio.leader));
   private final TestClient reader = TestClient.open(new TestLoop(trio.follower, LOCAL));
 

@@ -9,9 +9,9 @@ import static io.lockstep.zookeeper.session.TestClient.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.BulkWrites;
-import io.lockstep.http.fixture.Compaction;
-import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.Compaction;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.TreeError;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** The order of requests, replies and events, and each kind of watch. */
 class OrderTest {
-  @AutoClose private final HttpTestNode node = TestLoop.loneNode();
+  @AutoClose private final TestNode node = TestLoop.loneNode();
   private final TestLoop loop = new TestLoop(node);
   private final TestClient client = TestClient.open(loop);
   private final TestClient other = TestClient.open(loop);

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.raft.RecoveryStatus;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Bad frames, operations that Lockstep lacks, and nodes that serve no session. */
 class RefusalsTest {
-  @AutoClose private static final HttpTestNode NODE = TestLoop.loneNode();
+  @AutoClose private static final TestNode NODE = TestLoop.loneNode();
 
   private final TestLoop loop = new TestLoop(NODE);
 

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.fixture.BulkWrites;
-import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.frontend.fixture.BulkWrites;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class SessionRulesTest {
   private static final int TIMEOUT = 300_000;
 
-  @AutoClose private final HttpTestNode node = TestLoop.loneNode();
+  @AutoClose private final TestNode node = TestLoop.loneNode();
   private final TestLoop loop = new TestLoop(node);
   private final TestClient client = TestClient.open(loop, TIMEOUT);
 

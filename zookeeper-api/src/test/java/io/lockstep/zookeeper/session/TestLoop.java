@@ -1,9 +1,9 @@
 package io.lockstep.zookeeper.session;
 
 import io.lockstep.frontend.connection.UnsentLimit;
+import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.frontend.server.RequestMemory;
-import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.zookeeper.access.PortAccess;
 import io.lockstep.zookeeper.access.PortRules;
 import java.time.Duration;
@@ -26,7 +26,7 @@ final class TestLoop implements ClientLoop {
 
   private record Alarm(long nanos, long number, Runnable task) {}
 
-  final HttpTestNode node;
+  final TestNode node;
   final SessionParts parts;
   final LoopSessions sessions;
   final List<String> log = new ArrayList<>();
@@ -39,19 +39,19 @@ final class TestLoop implements ClientLoop {
       new PriorityQueue<>(Comparator.comparingLong(Alarm::nanos).thenComparingLong(Alarm::number));
   private long alarmNumber;
 
-  TestLoop(HttpTestNode node) {
+  TestLoop(TestNode node) {
     this(node, BUDGET_BYTES, BUDGET_BYTES);
   }
 
-  TestLoop(HttpTestNode node, long memoryBytes, long unsentBytes) {
+  TestLoop(TestNode node, long memoryBytes, long unsentBytes) {
     this(node, memoryBytes, unsentBytes, PortRules.DEFAULT);
   }
 
-  TestLoop(HttpTestNode node, PortRules rules) {
+  TestLoop(TestNode node, PortRules rules) {
     this(node, BUDGET_BYTES, BUDGET_BYTES, rules);
   }
 
-  private TestLoop(HttpTestNode node, long memoryBytes, long unsentBytes, PortRules rules) {
+  private TestLoop(TestNode node, long memoryBytes, long unsentBytes, PortRules rules) {
     this.node = node;
     parts =
         new SessionParts(
@@ -67,8 +67,8 @@ final class TestLoop implements ClientLoop {
   }
 
   /** A single node whose clock moves only by {@link #advance}. */
-  static HttpTestNode loneNode() {
-    HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+  static TestNode loneNode() {
+    TestNode node = TestNode.withoutRoutes(HttpOptions.listen("127.0.0.1", 0));
     node.clock.stop();
     return node;
   }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;

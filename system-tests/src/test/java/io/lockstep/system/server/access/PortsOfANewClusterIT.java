@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.etcd.ExampleCall;
 import io.lockstep.etcd.gateway.GrpcProxy;
-import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.http.openapi.Description;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.system.harness.LocalCluster;

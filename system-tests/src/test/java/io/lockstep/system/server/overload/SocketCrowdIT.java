@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Await;
-import io.lockstep.http.fixture.RawHttp2Client;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Connection;
+import io.lockstep.frontend.fixture.RawHttp2Client;
+import io.lockstep.frontend.fixture.RawHttpClient;
+import io.lockstep.frontend.fixture.RawHttpClient.Connection;
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.ProcessCertificates;
