@@ -5,7 +5,7 @@ import { campaign } from "./campaign.js";
 import { duration, escapeName, keyPath, readLeader, toBytes, type Item } from "./encoding.js";
 import { ignoring, throwIfStopped } from "./errors.js";
 import { BlockGenerator } from "./generator.js";
-import { enclosingGrants, hold } from "./hold.js";
+import { enclosingGrants, hold, holdUntilDisposal } from "./hold.js";
 import { keysOf, write } from "./keys.js";
 import { runOnce } from "./once.js";
 import { KeptKey } from "./registration.js";
@@ -25,7 +25,7 @@ const KEYLESS = /^\w+ \/v1\/(cluster\b|touch\/)|^POST [^?]*(:renew($|\?)|\?(.*&)
 type WithWork<Options, T> = [work: api.Work<T>] | [options: Options, work: api.Work<T>];
 
 /** The client of one cluster. It connects with its first call. */
-export class Lockstep {
+export class Lockstep implements AsyncDisposable {
   readonly kv: api.Keys;
   readonly #transport: Transport;
   readonly #registrations = new Set<api.Registration>();
@@ -101,6 +101,40 @@ export class Lockstep {
     checkOptions(options, ["value", ...GRANT_OPTIONS]);
     const target = new Target("election", name, { value: options.value });
     return hold(this.#transport, target, options, work);
+  }
+
+  /**
+   * Waits for a lock, and returns its grant for `await using`. The rules of `withLock` apply, but
+   * the client cannot see the block. So the lock cannot be a job, and calls in the block do not
+   * count as nested: doubt of this grant does not stop them unless they get `grant.signal`.
+   */
+  async acquireLock(
+    name: string,
+    options: api.GrantOptions & Pick<api.LockOptions, "shared"> = {},
+  ): Promise<api.DisposableGrant> {
+    checkOptions(options, ["shared", ...GRANT_OPTIONS]);
+    return holdUntilDisposal((work) => this.withLock(name, options, work));
+  }
+
+  /** Is like `acquireLock`, for the locks of `withLocks`. */
+  acquireLocks(
+    names: readonly string[],
+    options: api.GrantOptions = {},
+  ): Promise<api.DisposableGrant> {
+    return holdUntilDisposal((work) => this.withLocks(names, options, work));
+  }
+
+  /** Is like `acquireLock`, for permits of a semaphore. */
+  acquirePermit(name: string, options: api.PermitOptions): Promise<api.DisposableGrant> {
+    return holdUntilDisposal((work) => this.withPermit(name, options, work));
+  }
+
+  /** Is like `acquireLock`, for one term as the leader of an election. */
+  acquireLeadership(
+    name: string,
+    options: api.LeadershipOptions = {},
+  ): Promise<api.DisposableGrant> {
+    return holdUntilDisposal((work) => this.withLeadership(name, options, work));
   }
 
   /**
@@ -223,9 +257,15 @@ export class Lockstep {
     await Promise.all([...this.#registrations].map((registration) => registration.close()));
   }
 
+  /** Calls `close`, at the end of a block with `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   /**
    * Closes the client, and waits until the functions under grants have settled, and their grants
-   * and all waits have ended. `signal` limits that wait.
+   * and all waits have ended. That includes the disposal of each grant of `acquireLock` and the
+   * like, so do not call it in the block of such a grant. `signal` limits the wait.
    */
   async shutdown(options: api.CallOptions = {}): Promise<void> {
     checkOptions(options, ["signal"]);

@@ -9,7 +9,7 @@ import { describeResult, describeStop } from "./result.js";
 import { onAbort, Scope, WatchedStop } from "./signals.js";
 import type { Target } from "./target.js";
 import type { Transport } from "./transport.js";
-import type { Grant, GrantOptions, Work } from "./types.js";
+import type { DisposableGrant, Grant, GrantOptions, Work } from "./types.js";
 
 interface Held {
   transport: Transport;
@@ -19,6 +19,8 @@ interface Held {
   period: string;
   /** Its function has not settled. */
   isWorking: boolean;
+  /** A disposal has ended the function, without knowing whether its block has thrown. */
+  isDisposed?: boolean;
 }
 
 const held = new WeakMap<Grant, Held>();
@@ -53,6 +55,26 @@ export function hold<T>(
   const call = acquireAndRun(transport, target, options, work);
   transport.holds.add(call);
   return call.finally(() => transport.holds.delete(call));
+}
+
+/** Turns a call such as `withLock` into a grant. The call's function ends at the disposal. */
+export function holdUntilDisposal(
+  call: (work: Work<void>) => Promise<void>,
+): Promise<DisposableGrant> {
+  const acquired = Promise.withResolvers<DisposableGrant>();
+  const workEnd = Promise.withResolvers<undefined>();
+  const released = call((grant) => {
+    const dispose = () => {
+      const isFirst = !detailsOf(grant).isDisposed;
+      detailsOf(grant).isDisposed = true;
+      workEnd.resolve(undefined);
+      return isFirst ? released : settled;
+    };
+    acquired.resolve(Object.assign(grant, { [Symbol.asyncDispose]: dispose }));
+    return workEnd.promise;
+  });
+  const settled = released.catch(acquired.reject);
+  return acquired.promise;
 }
 
 async function acquireAndRun<T>(
@@ -101,7 +123,10 @@ async function acquireAndRun<T>(
     ]);
     const hasSeenStop = stop.wasSeen;
     keeper.trouble(); // The work may have blocked the event loop beyond the deadline.
-    const report = describeResult(result, scope.signal, keeper.isOverdue);
+    const isResultUnknown = detailsOf(grant).isDisposed && !scope.signal.aborted;
+    const report = isResultUnknown
+      ? undefined
+      : describeResult(result, scope.signal, keeper.isOverdue);
     if (result.status === "fulfilled" && mayBeUnfinished(target, scope.signal, hasSeenStop))
       result = { status: "rejected", reason: scope.signal.reason as unknown };
     keeper.stop();
@@ -201,7 +226,7 @@ function checkForLazyWork(transport: Transport, result: unknown, isPromised: boo
 async function release(
   acquisition: Acquisition,
   grant: Grant,
-  report: string,
+  report: string | undefined,
 ): Promise<LockstepError | undefined> {
   const { transport, target } = acquisition;
   const ending = target.ending(grant, report);

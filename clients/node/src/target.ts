@@ -43,7 +43,8 @@ export class Target {
   }
 
   /** Ends the grant after its work. Only a success completes a period. */
-  ending({ lease, token }: { lease: string; token: bigint }, result: string): Request {
+  ending({ lease, token }: { lease: string; token: bigint }, result?: string): Request {
+    if (result === undefined) return this.release(lease);
     return this.isClaim && result === "success"
       ? { ...this.#upkeep(WORDS.once.release, lease), body: { token } }
       : { ...this.release(lease), headers: { "lockstep-result": result } };

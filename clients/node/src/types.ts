@@ -1,3 +1,5 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+
 /** A key or value. Text is stored as UTF-8. */
 export type Data = string | Uint8Array;
 
@@ -78,7 +80,7 @@ export interface LeadershipOptions extends GrantOptions {
   value?: string;
 }
 
-/** A lock, permit or leadership. It is valid only until its function has settled. */
+/** A lock, permit or leadership. It is valid until its function has settled, or its disposal. */
 export interface Grant {
   /** The fencing token, which is greater than that of each earlier grant of the name. */
   readonly token: bigint;
@@ -97,6 +99,17 @@ export interface Grant {
    * the clock, so it needs no event loop.
    */
   readonly check: () => void;
+}
+
+/**
+ * A grant for `await using`. The client renews it until its disposal, which releases it.
+ *
+ * The disposal rejects in the same cases as `withLock` after its function, such as after a loss. If
+ * the block has thrown too, the caller gets both errors in a `SuppressedError`. A second disposal
+ * waits for the first one, and never rejects.
+ */
+export interface DisposableGrant extends Grant {
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** The grant for the work of one period. */

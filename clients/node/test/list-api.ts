@@ -59,7 +59,7 @@ function describe(name: string, type: ts.Type): void {
   for (const signature of type.getCallSignatures()) describeCall(name, signature);
   for (const signature of type.getConstructSignatures()) describeCall(`new ${name}`, signature);
   for (const member of members(type)) {
-    const path = `${name}.${member.name}${isOptional(member) ? "?" : ""}`;
+    const path = `${name}.${checker.symbolToString(member)}${isOptional(member) ? "?" : ""}`;
     const memberType = checker.getTypeOfSymbol(member);
     if (memberType.getCallSignatures().length > 0) describe(path, memberType);
     else console.log(`${path}: ${text(memberType)}`);
