@@ -17,7 +17,9 @@ public final class BackupCodec {
   static final int FAILED = 112;
   static final int SAVED = 113;
   static final int RETIRE = 114;
-  static final int CLAIM_AFTER_REVOCATION = 115;
+
+  /** The flag of {@link ClaimBackup#afterRevocation}. */
+  private static final int AFTER_REVOCATION = 1;
 
   private static final List<BackupPeriod.Status> STATUSES =
       List.of(BackupPeriod.Status.CLAIMED, BackupPeriod.Status.RUNNING, BackupPeriod.Status.DONE);
@@ -27,7 +29,7 @@ public final class BackupCodec {
   static void write(ByteWriter out, OfBackups command) {
     switch (command) {
       case ClaimBackup(String schedule, long every, long ttl, boolean afterRevocation) ->
-          out.u8(afterRevocation ? CLAIM_AFTER_REVOCATION : CLAIM)
+          CommandFlags.writeTag(out, CLAIM, afterRevocation ? AFTER_REVOCATION : 0)
               .text(schedule)
               .varint(every)
               .varint(ttl);
@@ -43,12 +45,15 @@ public final class BackupCodec {
     }
   }
 
-  static OfBackups read(int tag, ByteReader in) {
+  static OfBackups read(int tag, CommandFlags flags, ByteReader in) {
     String schedule = name(in);
     return switch (tag) {
-      case CLAIM, CLAIM_AFTER_REVOCATION ->
+      case CLAIM ->
           new ClaimBackup(
-              schedule, every(in), millis(in, BackupLimits.TTL_MILLIS_MAX), tag != CLAIM);
+              schedule,
+              every(in),
+              millis(in, BackupLimits.TTL_MILLIS_MAX),
+              flags.take(AFTER_REVOCATION));
       case RETIRE -> new RetireBackups(schedule);
       default -> new ReportBackup(schedule, Fields.number(in), readReport(tag, in));
     };

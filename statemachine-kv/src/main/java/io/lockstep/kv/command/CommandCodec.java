@@ -57,7 +57,8 @@ import java.util.List;
 /**
  * The binary encoding of commands. Decoding any bytes returns a command within the bounds below or
  * throws {@link Malformed}. The lengths of keys and values are checked when the command is
- * executed, so that the client gets a failure that names the limit. Never renumber a tag.
+ * executed, so that the client gets a failure that names the limit. Never renumber a tag. A new
+ * option of a command gets a flag in {@link CommandFlags}, and not a tag.
  */
 final class CommandCodec {
   static final int RENEWALS_MAX = 10_000;
@@ -75,8 +76,11 @@ final class CommandCodec {
   private static final int ADD_BOUNDED = 102;
   private static final int SET_LEADER_ZONE = 103;
   private static final int ADD_WITH_TTL = 104;
-  private static final int COMPACT_COUNTERS = 127;
+  private static final int COMPACT = 11;
   private static final int COMPACT_GRANTS = 129;
+
+  /** The flag of a {@link Compact} that has a revision for counters. */
+  private static final int COUNTERS = 1;
 
   private CommandCodec() {}
 
@@ -140,7 +144,15 @@ final class CommandCodec {
   }
 
   static Command read(ByteReader in) {
-    int tag = in.u8();
+    int first = in.u8();
+    boolean hasFlags = first == CommandFlags.PREFIX;
+    CommandFlags flags = hasFlags ? CommandFlags.read(in) : new CommandFlags(0);
+    Command command = read(hasFlags ? in.u8() : first, flags, in);
+    flags.end();
+    return command;
+  }
+
+  private static Command read(int tag, CommandFlags flags, ByteReader in) {
     return switch (tag) {
       case 1 -> readPut(in);
       case 2 -> new Delete(in.bytes(), readCondition(in), GuardCodec.readList(in), in.bool());
@@ -153,9 +165,9 @@ final class CommandCodec {
       case 8 -> new LockRelease(in.bytes(), LockCodec.readGrantReference(in));
       case 9 -> new CancelWait(LockName.lock(in.bytes()), FieldCodec.ticketId(in));
       case 10 -> new ServerAlive(FieldCodec.server(in));
-      case 11 -> new Compact(in.varint());
+      case COMPACT -> readCompact(flags, in);
       case COMPACT_GRANTS -> new Compact(in.varint(), Fields.number(in) + 1);
-      case COMPACT_COUNTERS -> new Compact(in.varint(), Fields.number(in), Fields.number(in) + 1);
+
       case ETCD_COMPACT -> new EtcdCompact(in.varint());
       case 12 -> new SetLimits(LimitsCodec.read(in));
       case 13, ADD_BOUNDED, ADD_WITH_TTL -> readAdd(in, tag);
@@ -193,12 +205,12 @@ final class CommandCodec {
       case RAISE_REVISION -> new RaiseRevision(FieldCodec.number(in, RaiseRevision.MAX));
       case LockCodec.PROCLAIM -> LockCodec.readProclaim(in);
       case LockCodec.TRANSFER -> LockCodec.readTransfer(in);
-      default -> readOfFamily(tag, in);
+      default -> readOfFamily(tag, flags, in);
     };
   }
 
   /** Reads a command whose family has a range of tags and a codec of its own. */
-  private static Command readOfFamily(int tag, ByteReader in) {
+  private static Command readOfFamily(int tag, CommandFlags flags, ByteReader in) {
     if (tag < IdCommandCodec.FIRST_TAG) {
       throw new Malformed("unknown command " + tag);
     }
@@ -208,11 +220,11 @@ final class CommandCodec {
     if (tag >= ShardCodec.FIRST_COMMAND) {
       return ShardCodec.readCommand(tag, in);
     }
-    if (tag >= BackupCodec.CLAIM && tag <= BackupCodec.CLAIM_AFTER_REVOCATION) {
-      return BackupCodec.read(tag, in);
+    if (tag >= BackupCodec.CLAIM && tag <= BackupCodec.RETIRE) {
+      return BackupCodec.read(tag, flags, in);
     }
     return tag < LatchOnceCodec.FIRST_TAG
-        ? IdCommandCodec.read(tag, in)
+        ? IdCommandCodec.read(tag, flags, in)
         : LatchOnceCodec.read(tag, in);
   }
 
@@ -414,14 +426,21 @@ final class CommandCodec {
     return renewals;
   }
 
+  private static Compact readCompact(CommandFlags flags, ByteReader in) {
+    long revision = in.varint();
+    return flags.take(COUNTERS)
+        ? new Compact(revision, Fields.number(in), Fields.number(in) + 1)
+        : new Compact(revision);
+  }
+
   private static void writeCompact(ByteWriter out, Compact compact) {
     if (compact.countersRevision() != 0) {
-      out.u8(COMPACT_COUNTERS)
+      CommandFlags.writeTag(out, COMPACT, COUNTERS)
           .varint(compact.revision())
           .varint(compact.grantsRevision())
           .varint(compact.countersRevision() - 1);
     } else if (compact.grantsRevision() == 0) {
-      out.u8(11).varint(compact.revision());
+      out.u8(COMPACT).varint(compact.revision());
     } else {
       out.u8(COMPACT_GRANTS).varint(compact.revision()).varint(compact.grantsRevision() - 1);
     }

@@ -11,7 +11,6 @@ import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of commands for sequences, fences and worker ids within {@link CommandCodec}: tags
@@ -21,8 +20,11 @@ final class IdCommandCodec {
   static final int FIRST_TAG = 64;
   static final long TOKEN_MAX = 1L << 53;
 
-  private static final int LEASE_WITH_LAYOUT = 71;
-  private static final int FORCE_SEQUENCE = 72;
+  /** The flag of a {@link LeaseWorkerId} that has a layout. */
+  private static final int LAYOUT = 1;
+
+  /** The flag of {@link SetSequence#force}. */
+  private static final int FORCE = 1;
 
   private IdCommandCodec() {}
 
@@ -45,28 +47,30 @@ final class IdCommandCodec {
       case AdvanceFence(Bytes name, long token) -> out.u8(66).bytes(name).varint(token);
       case LeaseWorkerId lease -> {
         IdLayout layout = lease.layout();
-        (layout == null ? out.u8(67) : layout.writeTo(out.u8(LEASE_WITH_LAYOUT)))
+        CommandFlags.writeTag(out, 67, layout == null ? 0 : LAYOUT)
             .bytes(lease.name())
             .u8(lease.bits())
             .varint(lease.ttlMillis())
             .i64(lease.nonce())
             .varint(lease.wallMillis());
+        if (layout != null) {
+          layout.writeTo(out);
+        }
       }
       case RemovePool(Bytes name) -> out.u8(68).bytes(name);
       case SetSequence(Bytes name, long next, long max, boolean force) ->
-          out.u8(force ? FORCE_SEQUENCE : 70).bytes(name).varint(next).varint(max);
+          CommandFlags.writeTag(out, 70, force ? FORCE : 0).bytes(name).varint(next).varint(max);
     }
   }
 
-  static OfIds read(int tag, ByteReader in) {
+  static OfIds read(int tag, CommandFlags flags, ByteReader in) {
     return switch (tag) {
       case 64 -> readReserve(in);
       case 65 -> readTake(in);
       case 66 -> readAdvance(in);
-      case 67 -> readLeaseWorkerId(in, null);
-      case LEASE_WITH_LAYOUT -> readLeaseWorkerId(in, IdLayout.read(in));
+      case 67 -> readLeaseWorkerId(in, flags.take(LAYOUT));
       case 68 -> new RemovePool(in.bytes());
-      case 70, FORCE_SEQUENCE -> readSet(in, tag == FORCE_SEQUENCE);
+      case 70 -> readSet(in, flags.take(FORCE));
       default -> throw new Malformed("unknown command " + tag);
     };
   }
@@ -109,7 +113,7 @@ final class IdCommandCodec {
     return new SetSequence(name, next, FieldCodec.number(in, Sequence.NO_MAX), force);
   }
 
-  private static LeaseWorkerId readLeaseWorkerId(ByteReader in, @Nullable IdLayout layout) {
+  private static LeaseWorkerId readLeaseWorkerId(ByteReader in, boolean hasLayout) {
     Bytes name = in.bytes();
     int bits = in.u8();
     if (bits < 1 || bits > Limits.WORKER_ID_BITS_MAX) {
@@ -121,7 +125,7 @@ final class IdCommandCodec {
         FieldCodec.millis(in),
         in.i64(),
         FieldCodec.number(in, Request.WALL_MILLIS_MAX),
-        layout);
+        hasLayout ? IdLayout.read(in) : null);
   }
 
   private static long number(ByteReader in) {
