@@ -14,6 +14,7 @@ import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.LeaseSource;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestKey;
@@ -61,7 +62,7 @@ class DisconnectedClientsTest {
   }
 
   private LockView lock() {
-    LockView lock = node.states.view().lock(LOCK, 100);
+    LockView lock = node.states.view().lock(LockName.lock(LOCK), 100);
     assertNotNull(lock);
     return lock;
   }

@@ -74,7 +74,7 @@ class LockWaitsTest {
   }
 
   private LockView lock() {
-    LockView lock = node.states.view().lock(LOCK, 10);
+    LockView lock = node.states.view().lock(LockName.lock(LOCK), 10);
     assertNotNull(lock);
     return lock;
   }

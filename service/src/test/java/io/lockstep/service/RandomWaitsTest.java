@@ -10,6 +10,7 @@ import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestKey;
@@ -190,7 +191,7 @@ class RandomWaitsTest {
     }
 
     private void release() {
-      LockView lock = node.states.view().lock(LOCK, 1);
+      LockView lock = node.states.view().lock(LockName.lock(LOCK), 1);
       if (lock != null && lock.holder() != null) {
         log(lock.holder().owner() + " releases");
         node.applyElsewhere(
@@ -255,7 +256,7 @@ class RandomWaitsTest {
         advance(GRAIN_MILLIS);
         node.commit();
         answerForwards(true);
-        LockView lock = node.states.view().lock(LOCK, 1);
+        LockView lock = node.states.view().lock(LockName.lock(LOCK), 1);
         boolean held = lock != null && lock.holder() != null;
         free = held || clients.stream().noneMatch(Client::waits) ? 0 : free + GRAIN_MILLIS;
         assertTrue(free < 2 * SETTLED_MILLIS, () -> "a client waits for a free lock: " + history());

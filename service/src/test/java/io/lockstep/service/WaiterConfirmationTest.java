@@ -12,6 +12,7 @@ import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.LeaseSource;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
@@ -69,7 +70,7 @@ class WaiterConfirmationTest {
   }
 
   private LockView lock() {
-    LockView lock = node.states.view().lock(LOCK, 10);
+    LockView lock = node.states.view().lock(LockName.lock(LOCK), 10);
     assertNotNull(lock);
     return lock;
   }

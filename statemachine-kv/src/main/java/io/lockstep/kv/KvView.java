@@ -330,11 +330,6 @@ public final class KvView {
     return lockViews().lock(name, shownMax);
   }
 
-  /** As {@link #lock(LockName, int)}, for the lock with this name. */
-  public @Nullable LockView lock(Bytes name, int shownMax) {
-    return lock(LockName.lock(name), shownMax);
-  }
-
   /**
    * A semaphore. Lists at most {@code shownMax} holders and {@code shownMax} waiters. Returns null
    * if all permits are free and it has no history.

@@ -112,7 +112,7 @@ class ContractElectionsTest {
   @Test
   void lockAndElectionWithTheSameNameAreIndependent() {
     win(leaseA, "one");
-    assertNull(cluster.view().lock(b("e"), 1));
+    assertNull(cluster.view().lock(LockName.lock(b("e")), 1));
     assertInstanceOf(LockGranted.class, cluster.apply(TestMachine.acquire("e", leaseB, 0)));
     assertEquals("one", winner());
   }

@@ -123,7 +123,7 @@ class ContractForceTest {
     assertEquals("stuck", event.reason());
     assertEquals(token, event.token());
     assertEquals("owner", event.owner());
-    PastGrant past = cluster.view().lock(b("l"), 9).past().getLast();
+    PastGrant past = cluster.view().lock(LockName.lock(b("l")), 9).past().getLast();
     assertEquals(GrantEnd.FORCED, past.end());
     assertEquals("stuck", past.reason());
     assertEquals(500, past.endedMillis() - past.sinceMillis());
@@ -162,7 +162,9 @@ class ContractForceTest {
     cluster.apply(LockQueued.class, sharedRequest(leaseD));
     assertEquals(new LockForced(LockName.lock(b("l")), second, 2), force(0));
     assertEquals(
-        leaseC, cluster.view().lock(b("l"), 9).holder().lease(), "the next waiter is not skipped");
+        leaseC,
+        cluster.view().lock(LockName.lock(b("l")), 9).holder().lease(),
+        "the next waiter is not skipped");
   }
 
   /** A late retry must not release the next holder. */
@@ -190,9 +192,9 @@ class ContractForceTest {
     cluster.apply(LockQueued.class, acquire("x", second, 60_000));
     cluster.apply(LockQueued.class, acquire("x", leaseA, 60_000));
     force(0);
-    assertEquals(leaseA, cluster.view().lock(b("x"), 9).holder().lease());
+    assertEquals(leaseA, cluster.view().lock(LockName.lock(b("x")), 9).holder().lease());
     assertEquals(0, cluster.holderToken("y"));
-    assertEquals(1, cluster.view().lock(b("x"), 9).past().size());
+    assertEquals(1, cluster.view().lock(LockName.lock(b("x")), 9).past().size());
   }
 
   /** Both shared holders have permits of the same semaphore, and two other leases wait for them. */
@@ -267,7 +269,7 @@ class ContractForceTest {
     assertInstanceOf(NotHolder.class, force(token + 1, leaseA));
     assertEquals(new LockForced(LockName.lock(b("l")), token, 1), force(0, leaseA));
     assertInstanceOf(NotHolder.class, force(token, leaseA), "a repetition spares the other holder");
-    assertEquals(leaseB, cluster.view().lock(b("l"), 1).holder().lease());
+    assertEquals(leaseB, cluster.view().lock(LockName.lock(b("l")), 1).holder().lease());
   }
 
   @Test

@@ -147,7 +147,8 @@ class ContractGrantRenewalTest {
     assertEquals(
         new GrantLost(held.token()), cluster.apply(new LockRelease(LOCK, new ByLease(lease))));
     assertEquals(new GrantLost(held.token()), refusal(byLease(lease)));
-    assertEquals(GrantEnd.REVOKED, cluster.view().lock(b("l"), 9).past().getLast().end());
+    assertEquals(
+        GrantEnd.REVOKED, cluster.view().lock(LockName.lock(b("l")), 9).past().getLast().end());
   }
 
   @Test

@@ -188,7 +188,7 @@ class ContractLockDelayTest {
     cluster.apply(renew(leaseA));
     cluster.after(599_000);
     cluster.apply(renew(leaseA));
-    assertNotNull(cluster.view().lock(b("l"), 0));
+    assertNotNull(cluster.view().lock(LockName.lock(b("l")), 0));
     cluster.after(3_600_000 * 2).tick();
     assertEquals(1, cluster.view().metrics().idleLocks());
   }

@@ -148,7 +148,7 @@ class ContractLocksTest {
     assertEquals(
         20_000, remainingWaitOf(waiting.ticket()), "a repeated request does not shorten the wait");
     cluster.apply(release("l", first.token()));
-    assertEquals(leaseB, cluster.view().lock(b("l"), 1).holder().lease());
+    assertEquals(leaseB, cluster.view().lock(LockName.lock(b("l")), 1).holder().lease());
   }
 
   private long remainingWaitOf(TicketId ticket) {
@@ -172,7 +172,7 @@ class ContractLocksTest {
     TicketId first = enqueue("l", leaseB, 10_000).ticket();
     TicketId second = cluster.apply(LockQueued.class, acquireOwn("l", 5_000, 9_000)).ticket();
     cluster.after(500).tick();
-    LockView view = cluster.view().lock(b("l"), 1);
+    LockView view = cluster.view().lock(LockName.lock(b("l")), 1);
     assertEquals(new HolderInfo("owner", token, leaseA, token, 58_500), view.holder());
     assertEquals(1_500, view.heldForMillis());
     assertEquals(2, view.queueLength());
@@ -184,7 +184,7 @@ class ContractLocksTest {
     assertEquals(
         new LockView.WaiterView(
             second, LockMode.EXCLUSIVE, "owner", null, 500, 0, 8_500, List.of(7L), false),
-        cluster.view().lock(b("l"), 5).queue().get(1));
+        cluster.view().lock(LockName.lock(b("l")), 5).queue().get(1));
     assertEquals(1, cluster.view().metrics().locksHeld());
     assertEquals(2, cluster.view().metrics().waiters());
   }

@@ -221,7 +221,8 @@ class ContractMultiLocksTest {
       cluster.apply(LockReleased.class, release("z", granted.token()));
       assertEquals(revision, cluster.revision(), "the locks were released already");
       assertEquals(ownLease, cluster.view().lease(granted.lease(), 0) == null);
-      assertEquals(1, cluster.view().lock(b("x"), 0).past().size() - (ownLease ? 0 : 1));
+      assertEquals(
+          1, cluster.view().lock(LockName.lock(b("x")), 0).past().size() - (ownLease ? 0 : 1));
     }
   }
 

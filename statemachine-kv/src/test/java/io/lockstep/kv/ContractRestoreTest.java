@@ -160,9 +160,9 @@ class ContractRestoreTest {
   @Test
   void revisionAheadOfTheClockStillRisesWithEachRestore() {
     State raised = stateAt(1L << 52, 1);
-    long first = NewEpoch.begin(raised, NOW, 0).revision();
+    long first = NewEpoch.begin(raised, NOW, 0, raised.revision()).revision();
     assertTrue(first > (1L << 52) + 3 * BLOCK);
-    assertEquals(first + 1_000, NewEpoch.begin(raised, NOW + 1, 0).revision());
+    assertEquals(first + 1_000, NewEpoch.begin(raised, NOW + 1, 0, raised.revision()).revision());
   }
 
   @Test
@@ -284,7 +284,7 @@ class ContractRestoreTest {
         request(LockName.election(b("e")), holding, LockRequest.candidate("owner", 0, b("me"))));
     TestMachine cluster = oldCluster.restored(0);
     assertEquals(0, cluster.holderToken("l"));
-    assertEquals(0, cluster.view().lock(b("l"), 1).queueLength());
+    assertEquals(0, cluster.view().lock(LockName.lock(b("l")), 1).queueLength());
     assertNull(cluster.view().lock(LockName.election(b("e")), 1).holder());
     assertEquals(new TicketEnded(queued.ticket()), cluster.view().ticket(queued.ticket()));
     assertEquals(new GrantLost(held.token()), cluster.apply(release("l", held.token())));

@@ -74,7 +74,7 @@ class ContractSharedLocksTest {
   }
 
   private LockView lock() {
-    return cluster.view().lock(b("l"), 10);
+    return cluster.view().lock(LockName.lock(b("l")), 10);
   }
 
   private List<LeaseId> holders() {

@@ -110,7 +110,7 @@ class ContractTicketsTest {
     TicketId ticket = enqueue();
     cluster.after(QUEUE_TTL + 1);
     assertEquals(new Refused(new TicketEnded(ticket)), poll("l", ticket));
-    assertEquals(0, cluster.view().lock(b("l"), 9).queueLength());
+    assertEquals(0, cluster.view().lock(LockName.lock(b("l")), 9).queueLength());
   }
 
   @Test

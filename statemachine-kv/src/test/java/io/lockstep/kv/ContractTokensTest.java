@@ -49,7 +49,8 @@ class ContractTokensTest {
     assertEquals(cluster.revision(), token, "the token is the grant's revision");
     cluster.apply(release("l", token));
     cluster.after(3_600_001).tick();
-    assertNull(cluster.view().lock(b("l"), 0), "an idle lock is forgotten after an hour");
+    assertNull(
+        cluster.view().lock(LockName.lock(b("l")), 0), "an idle lock is forgotten after an hour");
     LeaseId late = cluster.lease(5_000);
     assertTrue(cluster.lock("l", late).token() > token);
   }

@@ -110,7 +110,7 @@ class ContractWaiterConfirmationTest {
     assertInstanceOf(LockQueued.class, confirm(connected, OTHER_SERVER));
     cluster.after(1).tick();
     assertTrue(
-        cluster.view().lock(b("l"), 3).queue().get(1).disconnected(),
+        cluster.view().lock(LockName.lock(b("l")), 3).queue().get(1).disconnected(),
         "all waiters of the silent node are disconnected");
     assertInstanceOf(LockGranted.class, confirm(connected, OTHER_SERVER));
     assertInstanceOf(
@@ -139,7 +139,7 @@ class ContractWaiterConfirmationTest {
     TicketId disconnected = enqueue(LOCK, LockMode.EXCLUSIVE, "w", SERVER, true);
     cluster.apply(LockQueued.class, new ConfirmWaiter(LOCK, disconnected, SERVER, false));
     cluster.apply(release("l", token));
-    assertNull(cluster.view().lock(b("l"), 1).holder());
+    assertNull(cluster.view().lock(LockName.lock(b("l")), 1).holder());
     LockGranted other =
         cluster.apply(
             LockGranted.class, request(LOCK, LockMode.EXCLUSIVE, "n", OTHER_SERVER, false));
@@ -196,7 +196,7 @@ class ContractWaiterConfirmationTest {
     assertInstanceOf(LockGranted.class, cluster.view().ticket(firstTicket));
     assertInstanceOf(LockGranted.class, cluster.view().ticket(secondTicket));
     assertInstanceOf(LockGranted.class, confirm(waiter, SERVER));
-    assertEquals(3, cluster.view().lock(b("l"), 5).holderCount());
+    assertEquals(3, cluster.view().lock(LockName.lock(b("l")), 5).holderCount());
   }
 
   private TicketId enqueueSharedTicket(long nonce) {
@@ -227,7 +227,7 @@ class ContractWaiterConfirmationTest {
       assertTrue(cluster.view().waiters().needsConfirmation(reader), reader::toString);
       assertInstanceOf(LockGranted.class, confirm(reader, SERVER));
     }
-    assertEquals(100, cluster.view().lock(b("l"), 1).holderCount());
+    assertEquals(100, cluster.view().lock(LockName.lock(b("l")), 1).holderCount());
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Failure.Forbidden;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Principal;
@@ -155,7 +156,7 @@ class HiddenDataTest {
     view.leases(null, labels -> true, 1_000, 1_000, guest)
         .items()
         .forEach(lease -> seen.add(view.lease(lease.id(), 1_000, guest)));
-    seen.add(view.lock(b("lock-0"), 10));
+    seen.add(view.lock(LockName.lock(b("lock-0")), 10));
     for (Event event : cluster.events(view.revision())) {
       if (event instanceof Event.OfKey change
           && guest.allows(Needs.of(new Selection.OneKey(change.key())))) {

@@ -40,7 +40,9 @@ final class RandomRestore {
   static void check(KvStateMachine machine, long above, CommandGenerator generator) {
     State before = ((KvSnapshot) machine.snapshot()).state();
     RandomRestore restore =
-        new RandomRestore(before, NewEpoch.begin(before, TestMachine.restoreMillis(before), above));
+        new RandomRestore(
+            before,
+            NewEpoch.begin(before, TestMachine.restoreMillis(before), above, before.revision()));
     restore.checkNumbers(above);
     restore.checkContents();
     restore.checkGroups();

@@ -29,6 +29,7 @@ import io.lockstep.kv.command.LeaseSource.OwnLease;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.LockGuard;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Renewal.OfLease;
 import io.lockstep.kv.command.RenewalResult;
@@ -124,7 +125,8 @@ public final class TestMachine {
   /** As {@link #restored}, on a machine whose clock shows {@code wallMillis}. */
   public TestMachine restoredAt(long wallMillis, long above) {
     State before = ((KvSnapshot) machine.snapshot()).state();
-    KvSnapshot newEpoch = new KvSnapshot(NewEpoch.begin(before, wallMillis, above));
+    KvSnapshot newEpoch =
+        new KvSnapshot(NewEpoch.begin(before, wallMillis, above, before.revision()));
     KvStateMachine restored = Chunks.restored(Chunks.of(newEpoch));
     assertEquals(newEpoch.state().digest(), restored.view().stateHash());
     return new TestMachine(restored);
@@ -278,7 +280,7 @@ public final class TestMachine {
 
   /** The token of a lock's holder; 0 if the lock is free. */
   public long holderToken(String lock) {
-    var view = view().lock(b(lock), 0);
+    var view = view().lock(LockName.lock(b(lock)), 0);
     return view == null || view.holder() == null ? 0 : view.holder().token();
   }
 

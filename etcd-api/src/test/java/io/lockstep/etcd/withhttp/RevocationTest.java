@@ -19,6 +19,7 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Role;
@@ -218,7 +219,8 @@ class RevocationTest {
         send("POST", lock + ":acquire", "{\"ttl\":\"60s\",\"wait\":\"50s\"}")) {
       Waiting.until(
           "the client is queued",
-          () -> node.coordinator.view().lock(Bytes.utf8(name), 1).queueLength() == 1);
+          () ->
+              node.coordinator.view().lock(LockName.lock(Bytes.utf8(name)), 1).queueLength() == 1);
       cause(loss);
       assertEquals(200, http.post(lock + ":release", release, administrator).status());
       Response response = waiter.answer(false);

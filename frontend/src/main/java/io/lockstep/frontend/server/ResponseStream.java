@@ -107,13 +107,6 @@ public final class ResponseStream {
     }
   }
 
-  /** Sends {@code data}, which the caller must not change afterwards. */
-  public void write(Buffer data) {
-    if (isOpen()) {
-      send(data);
-    }
-  }
-
   private boolean isOpen() {
     return !endedEarly && !exchange.isOver() && exchange.isStillAllowed();
   }

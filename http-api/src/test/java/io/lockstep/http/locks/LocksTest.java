@@ -9,6 +9,7 @@ import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.testing.Waiting;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -334,7 +335,12 @@ class LocksTest {
       assertEquals("shutting-down", ended.json().get("code").asText());
     }
     assertNull(
-        node.coordinator.view().lock(io.lockstep.raft.bytes.Bytes.utf8("s"), 9).queue().stream()
+        node
+            .coordinator
+            .view()
+            .lock(LockName.lock(io.lockstep.raft.bytes.Bytes.utf8("s")), 9)
+            .queue()
+            .stream()
             .findFirst()
             .orElse(null));
   }

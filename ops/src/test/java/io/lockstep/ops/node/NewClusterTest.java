@@ -22,6 +22,7 @@ import io.lockstep.raft.identity.ClusterId;
 import io.lockstep.raft.identity.FirstStart;
 import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.identity.Introduction;
+import io.lockstep.raft.identity.Introductions;
 import io.lockstep.raft.identity.StorageId;
 import io.lockstep.raft.journal.FileSegmentStore;
 import io.lockstep.raft.journal.JournalOptions;
@@ -176,7 +177,7 @@ class NewClusterTest {
     Identity empty = Identity.empty(n2, StorageId.generate(new SecureRandom()));
     try (DataDirectory directory = reopened(data)) {
       TreeMap<NodeId, Introduction> heard = new TreeMap<>();
-      heard.put(N1, Introduction.of(directory.identity()));
+      heard.put(N1, Introductions.of(directory.identity()));
       FirstStart decision = FirstStart.decide(empty, three, heard);
       assertTrue(decision instanceof FirstStart.Refuse, decision::toString);
     }

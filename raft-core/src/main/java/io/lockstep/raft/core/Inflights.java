@@ -27,10 +27,6 @@ final class Inflights {
     return bytes;
   }
 
-  int count() {
-    return count;
-  }
-
   /** Adds a batch that ends at {@code lastIndex}. Call it only if there is room. */
   void add(long lastIndex, long weightBytes) {
     int slot = (head + count) % lasts.length;

@@ -2,7 +2,6 @@ package io.lockstep.raft.core;
 
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
-import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.SnapshotMeta;
 import java.util.ArrayList;
@@ -98,11 +97,6 @@ public record RecoveredLog(
   public RecoveredLog committedTo(long index) {
     return new RecoveredLog(
         start, last, tail, termStarts, memberships, snapshot, damaged, joinedAs, index);
-  }
-
-  /** The membership entries among {@code entries}. */
-  public static List<Entry> membershipsOf(List<Entry> entries) {
-    return entries.stream().filter(entry -> entry.kind() == EntryKind.MEMBERSHIP).toList();
   }
 
   /** The last index of {@code term}, by binary search: terms never decrease along a log. */

@@ -35,16 +35,6 @@ public record Introduction(
         "a member must list the storage id of every member");
   }
 
-  /** Returns the introduction of a node that already belongs to a cluster. */
-  public static Introduction of(Identity formed) {
-    return new Introduction(
-        formed.node(),
-        formed.storage(),
-        formed.cluster(),
-        new TreeSet<>(formed.members().keySet()),
-        formed.members());
-  }
-
   private static void require(boolean holds, String condition) {
     if (!holds) {
       throw new IllegalArgumentException(condition);

@@ -13,19 +13,4 @@ public interface StateHash {
    * since the last computed hash.
    */
   long value();
-
-  /** Returns a hash with a known value. */
-  static StateHash of(int format, long value) {
-    return new StateHash() {
-      @Override
-      public int format() {
-        return format;
-      }
-
-      @Override
-      public long value() {
-        return value;
-      }
-    };
-  }
 }

@@ -79,7 +79,7 @@ class ProgressTest {
       for (int i = 0; i < 60; i++) {
         long bytes = model.stream().mapToLong(batch -> batch[1]).sum();
         assertEquals(model.size() == 3 || bytes >= 100, window.full());
-        assertEquals(model.size(), window.count());
+
         if (!window.full() && random.nextBoolean()) {
           last += 1 + random.nextInt(5);
           long weight = random.nextInt(80);

@@ -255,7 +255,7 @@ class FirstStartModelTest {
 
     Introduction introduction() {
       return identity.hasCluster()
-          ? Introduction.of(identity)
+          ? Introductions.of(identity)
           : FirstStart.introduction(identity, ids, introductions);
     }
 

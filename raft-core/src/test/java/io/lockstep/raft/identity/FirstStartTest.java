@@ -163,7 +163,7 @@ class FirstStartTest {
     assertEquals(
         storages(N1, 1, N2, 2),
         FirstStart.introduction(OWN, THREE, introductions(empty(N2, storages(N2, 2)))).storages());
-    assertEquals(CLUSTER, Introduction.of(OWN.join(CLUSTER, ALL)).cluster());
+    assertEquals(CLUSTER, Introductions.of(OWN.join(CLUSTER, ALL)).cluster());
   }
 
   private static String refused(Introduction... introductions) {

@@ -2,6 +2,7 @@ package io.lockstep.raft.node;
 
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.ChunkSource;
+import io.lockstep.raft.spi.FixedHash;
 import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
 import io.lockstep.raft.spi.StateSnapshot;
@@ -24,7 +25,7 @@ abstract class Forgetful implements StateMachine<String> {
 
   @Override
   public StateHash hash() {
-    return StateHash.of(1, 0);
+    return new FixedHash(1, 0);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.journal.MemoryRepairs;
 import io.lockstep.raft.spi.ChunkSource;
+import io.lockstep.raft.spi.FixedHash;
 import io.lockstep.raft.spi.Heap;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.spi.SnapshotSource;
@@ -112,7 +113,7 @@ final class NodeFixture {
 
     @Override
     public StateHash hash() {
-      return StateHash.of(1, 0);
+      return new FixedHash(1, 0);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.core.RaftCore;
 import io.lockstep.raft.journal.MemoryRepairs;
 import io.lockstep.raft.spi.ChunkSource;
+import io.lockstep.raft.spi.FixedHash;
 import io.lockstep.raft.spi.ItemReader;
 import io.lockstep.raft.spi.ItemWriter;
 import io.lockstep.raft.spi.SnapshotSink;
@@ -88,7 +89,7 @@ final class ThreadedCluster {
 
     @Override
     public StateHash hash() {
-      return StateHash.of(1, commands.hashCode());
+      return new FixedHash(1, commands.hashCode());
     }
 
     @Override

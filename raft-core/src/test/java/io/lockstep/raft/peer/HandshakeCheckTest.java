@@ -20,6 +20,7 @@ import io.lockstep.raft.identity.ClusterId;
 import io.lockstep.raft.identity.FirstStart;
 import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.identity.Introduction;
+import io.lockstep.raft.identity.Introductions;
 import io.lockstep.raft.identity.StorageId;
 import io.lockstep.raft.peer.FrameReader.BadFrame;
 import io.lockstep.raft.peer.Hello.Purpose;
@@ -42,7 +43,7 @@ class HandshakeCheckTest {
 
   @Test
   void everyMismatchHasItsReason() {
-    assertRefused(RejectionReason.WRONG_NODE, hello(N2, Introduction.of(member(N3, 1, 2, 3))));
+    assertRefused(RejectionReason.WRONG_NODE, hello(N2, Introductions.of(member(N3, 1, 2, 3))));
     assertRefused(RejectionReason.UNKNOWN_NODE, from(member(N4, 1, 2, 3, 4)));
     assertRefused(RejectionReason.UNKNOWN_NODE, from(OWN));
     assertRefused(RejectionReason.FOREIGN_CLUSTER, from(member(N2, 1, 2, 4)));
@@ -80,7 +81,7 @@ class HandshakeCheckTest {
                 Purpose.PROBE,
                 Long.MIN_VALUE,
                 N4,
-                Introduction.of(member(N2, 7, 8)),
+                Introductions.of(member(N2, 7, 8)),
                 EntryId.NONE,
                 ""))) {
       assertEquals(hello, decoded(encoded(hello)));
@@ -143,7 +144,7 @@ class HandshakeCheckTest {
   }
 
   private static Hello from(Identity member) {
-    return hello(N1, Introduction.of(member));
+    return hello(N1, Introductions.of(member));
   }
 
   private static Hello fromEmpty(Identity empty) {

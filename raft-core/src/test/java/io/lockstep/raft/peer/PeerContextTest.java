@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.identity.Identity;
-import io.lockstep.raft.identity.Introduction;
+import io.lockstep.raft.identity.Introductions;
 import io.lockstep.raft.identity.StorageId;
 import io.lockstep.raft.peer.Hello.Purpose;
 import io.vertx.core.Vertx;
@@ -61,7 +61,7 @@ class PeerContextTest {
 
   private @Nullable RejectionReason says(Identity who) {
     Rejection rejection =
-        own.checkHello(new Hello(Purpose.LINK, 0, N1, Introduction.of(who), EntryId.NONE, ""));
+        own.checkHello(new Hello(Purpose.LINK, 0, N1, Introductions.of(who), EntryId.NONE, ""));
     return rejection == null ? null : rejection.reason();
   }
 

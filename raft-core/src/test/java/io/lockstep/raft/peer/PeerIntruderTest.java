@@ -20,6 +20,7 @@ import io.lockstep.raft.codec.MessageCodec;
 import io.lockstep.raft.identity.FirstStart;
 import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.identity.Introduction;
+import io.lockstep.raft.identity.Introductions;
 import io.lockstep.raft.peer.Hello.Purpose;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
@@ -262,7 +263,7 @@ class PeerIntruderTest {
     for (Identity asking : List.of(empty(N2, 2), empty(N2, 9), member(N2, 4, 5))) {
       try (RawPeer peer = RawPeer.dial(port)) {
         peer.send(hello(asking, N1, Purpose.PROBE, 0));
-        assertEquals(Introduction.of(OWN), peer.receiveHello().introduction());
+        assertEquals(Introductions.of(OWN), peer.receiveHello().introduction());
         peer.send(message(peer, MESSAGE));
         assertTrue(peer.closedByPeer());
       }
@@ -364,7 +365,7 @@ class PeerIntruderTest {
   static Hello hello(Identity from, NodeId to, Purpose purpose, long session) {
     Introduction introduction =
         from.hasCluster()
-            ? Introduction.of(from)
+            ? Introductions.of(from)
             : FirstStart.introduction(from, new TreeSet<>(List.of(N1, N2, N3)), new TreeMap<>());
     return new Hello(purpose, session, to, introduction, EntryId.NONE, "");
   }

@@ -3,6 +3,7 @@ package io.lockstep.raft.script;
 import io.lockstep.raft.Effect;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
+import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.HardState;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.SnapshotMeta;
@@ -113,7 +114,7 @@ public final class Disk {
                 last,
                 entries.subList(from, entries.size()),
                 index -> at(index).term(),
-                RecoveredLog.membershipsOf(entries),
+                entries.stream().filter(one -> one.kind() == EntryKind.MEMBERSHIP).toList(),
                 newest == null ? null : newest.meta())
             .joinedAs(joinedAs);
     return repairing ? found.underRepair() : found;

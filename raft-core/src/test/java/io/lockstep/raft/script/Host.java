@@ -2,6 +2,7 @@ package io.lockstep.raft.script;
 
 import io.lockstep.raft.Effect;
 import io.lockstep.raft.Entry;
+import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.Message;
@@ -13,7 +14,6 @@ import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.codec.MembershipCodec;
 import io.lockstep.raft.core.CoreStart;
 import io.lockstep.raft.core.RaftCore;
-import io.lockstep.raft.core.RecoveredLog;
 import io.lockstep.raft.node.CoreFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,7 +165,8 @@ public final class Host {
   /** Takes a snapshot of the applied state. It is durable immediately. */
   public List<Effect> takeSnapshot(long nowNanos, boolean tight) {
     Entry last = applied.getLast();
-    List<Entry> changes = RecoveredLog.membershipsOf(applied);
+    List<Entry> changes =
+        applied.stream().filter(one -> one.kind() == EntryKind.MEMBERSHIP).toList();
     Membership now =
         changes.isEmpty() ? membership : MembershipCodec.decode(changes.getLast().payload());
     SnapshotMeta meta = new SnapshotMeta(last.id(), last.clusterTimeMillis(), now);

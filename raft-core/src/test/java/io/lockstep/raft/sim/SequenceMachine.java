@@ -6,6 +6,7 @@ import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.ChunkSource;
+import io.lockstep.raft.spi.FixedHash;
 import io.lockstep.raft.spi.ItemReader;
 import io.lockstep.raft.spi.ItemWriter;
 import io.lockstep.raft.spi.StateHash;
@@ -74,7 +75,7 @@ final class SequenceMachine implements StateMachine<Long> {
 
   @Override
   public StateHash hash() {
-    return StateHash.of(1, digest);
+    return new FixedHash(1, digest);
   }
 
   @Override

@@ -171,14 +171,6 @@ public final class TreeAccess {
     return !isEnforced || missingOnSubtree(verb, path) == null;
   }
 
-  /** Whether the roles allow everything in the tree, and no ACL restricts the client. */
-  public boolean isUnlimited() {
-    return isLocalAdministrator
-        || isEnforced
-            && List.of(Verb.values()).stream()
-                .allMatch(verb -> roleCoversSubtree(verb, ZnodePaths.ROOT));
-  }
-
   /** The permission that the roles lack for an action, in any mode; null if they lack none. */
   public @Nullable Need missing(Action action, String path) {
     boolean allowed =

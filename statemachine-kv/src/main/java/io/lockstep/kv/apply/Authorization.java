@@ -65,16 +65,6 @@ public final class Authorization {
     return rights;
   }
 
-  /**
-   * Whether the permission {@code need} is enforced. Access to users, roles and the mode is
-   * enforced in every mode. Otherwise a client could give itself permissions before enforcement is
-   * turned on.
-   */
-  public boolean isEnforced(Need need) {
-    boolean onUsers = need instanceof Need.OnRange range && range.on() == ObjectKind.USER;
-    return onUsers || state.access().table().isEnforcedFor(principal);
-  }
-
   /** The first permission that the client needs for {@code command} and does not have, or null. */
   public @Nullable Need missing(Command command) {
     if (rights.isUnlimited()) {

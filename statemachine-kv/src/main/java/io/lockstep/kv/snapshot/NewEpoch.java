@@ -132,21 +132,15 @@ public final class NewEpoch {
   /**
    * Returns the first state of the new epoch. {@link #refusal} must be null.
    *
+   * <p>The last changes of {@code before} may not have been committed. The old cluster may have
+   * made different changes at the revisions after {@code committed}. Keys that were written at
+   * these revisions therefore get the first revision of the epoch, and claims of once-per-period
+   * work with a token after {@code committed} are freed. This ensures that an old revision or token
+   * never matches the wrong change.
+   *
    * @param wallMillis the wall-clock time of the restore, from which the new numbers follow
    * @param above a revision of another cluster that was started from the same state, or 0 for none.
    *     The new epoch also starts above that cluster if its numbers are ahead of the clock
-   */
-  public static State begin(State before, long wallMillis, long above) {
-    return begin(before, wallMillis, above, before.revision());
-  }
-
-  /**
-   * Returns the first state of the new epoch for a state whose last changes may not have been
-   * committed. The old cluster may have made different changes at the revisions after {@code
-   * committed}. Keys that were written at these revisions therefore get the first revision of the
-   * epoch, and claims of once-per-period work with a token after {@code committed} are freed. This
-   * ensures that an old revision or token never matches the wrong change.
-   *
    * @param committed the last revision that is known to be committed
    */
   public static State begin(State before, long wallMillis, long above, long committed) {

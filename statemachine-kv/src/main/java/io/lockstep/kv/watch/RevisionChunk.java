@@ -103,11 +103,6 @@ final class RevisionChunk implements Weighted {
     return low;
   }
 
-  /** The keys at the last revision. */
-  KeySpace keys() {
-    return keys;
-  }
-
   /** The keys at a revision, which must be in this chunk. */
   KeySpace keysAt(long number) {
     KeySpace past = keys;

@@ -27,14 +27,6 @@ public final class RevisionWeights {
     return weight;
   }
 
-  /** The weight from level 7 on. It never exceeds the nominal one. */
-  public static long actual(List<Event> events) {
-    long nominal = nominal(events);
-    return isPacked(events, nominal)
-        ? ofPacked(PackedRevision.encode(events), nominal)
-        : ofUnpacked(events, nominal);
-  }
-
   static boolean isPacked(List<Event> events, long nominal) {
     return nominal <= PackedRevision.NOMINAL_BYTES_MAX && !changesData(events);
   }

@@ -96,8 +96,6 @@ class TreeAccessTest {
     TreeAccess local =
         new TreeAccess(AccessTable.EMPTY, Principal.ADMINISTRATOR.text(), 0, List.of());
     assertEquals(List.of(Action.values()), allowed(local, "/a", OF_BOB));
-    assertTrue(local.isUnlimited());
-    assertFalse(access(AuthMode.ENFORCE, all).isUnlimited());
   }
 
   @Test

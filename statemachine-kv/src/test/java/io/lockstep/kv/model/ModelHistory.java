@@ -11,6 +11,7 @@ import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.member.MemberRole;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.ZnodeEvent;
+import io.lockstep.kv.watch.ActualWeight;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.ElectionChange;
 import io.lockstep.kv.watch.Event.KeyChange;
@@ -22,7 +23,6 @@ import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.kv.watch.Event.ShardChange;
 import io.lockstep.kv.watch.LockTimes;
 import io.lockstep.kv.watch.LockTimes.Outcome;
-import io.lockstep.kv.watch.RevisionWeights;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ public final class ModelHistory {
   private void add(RevisionState state) {
     all.add(state);
     boolean isSplit = model.level >= 7 && !state.events().isEmpty();
-    weights.add(isSplit ? RevisionWeights.actual(state.events()) : state.weight());
+    weights.add(isSplit ? ActualWeight.of(state.events()) : state.weight());
     if (isSplit
         && state.events().stream()
             .noneMatch(one -> one instanceof Event.OfKey || one instanceof Event.OfNode)) {

@@ -60,7 +60,7 @@ final class SimulatedCluster {
   @SuppressWarnings("NonAtomicVolatileUpdate") // Only one change runs at a time.
   void restore(State backup, long restoreMillis, long wallMillis) {
     change(() -> {
-      leader = elect(NewEpoch.begin(backup, restoreMillis, 0), wallMillis);
+      leader = elect(NewEpoch.begin(backup, restoreMillis, 0, backup.revision()), wallMillis);
       epoch = epoch + 1;
     });
   }

@@ -112,7 +112,6 @@ public final class ClientConnection {
     if (session != null) {
       session.lease.cancel();
       session.pipeline.close();
-      shared.parts.stats().sessions.decrement();
     }
     if (cancelAlarm != null) {
       cancelAlarm.run();
@@ -164,7 +163,6 @@ public final class ClientConnection {
             new Pipeline(shared, this, connected, index),
             new Pings(lease, outbox, shared.parts.stats()));
     handshake = null;
-    shared.parts.stats().sessions.increment();
   }
 
   /** A renewal has failed. That is expected if the client has asked to end its session. */

@@ -11,7 +11,7 @@ import java.util.function.ObjLongConsumer;
 /** The counts of a node's port, for its metrics and the four-letter words. Thread-safe. */
 public final class ProtocolStats {
   final LongAdder connections = new LongAdder();
-  final LongAdder sessions = new LongAdder();
+
   final LongAdder watches = new LongAdder();
   final LongAdder outstanding = new LongAdder();
   final LongAdder received = new LongAdder();
@@ -32,11 +32,6 @@ public final class ProtocolStats {
   /** The open connections, also those without a session. */
   public long connections() {
     return connections.sum();
-  }
-
-  /** The open connections that have a session. */
-  public long sessions() {
-    return sessions.sum();
   }
 
   public long watches() {

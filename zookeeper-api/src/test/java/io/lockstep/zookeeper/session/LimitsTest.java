@@ -76,11 +76,7 @@ class LimitsTest {
     loop.until("the reply waits", () -> loop.parts.unsent().count() > 0);
     assertFalse(loop.parts.memory().resizeRequests(0, 1 << 30));
     client.connection.close();
-    assertEquals(
-        0,
-        loop.parts.unsent().count()
-            + loop.parts.stats().outstanding()
-            + loop.parts.stats().sessions());
+    assertEquals(0, loop.parts.unsent().count() + loop.parts.stats().outstanding());
     assertTrue(loop.parts.memory().resizeRequests(0, 1 << 30));
     assertTrue(loop.parts.memory().resizeTreeWatches(32 << 20));
   }
