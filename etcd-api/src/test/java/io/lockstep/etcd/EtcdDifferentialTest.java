@@ -15,6 +15,7 @@ import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Request;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -204,23 +205,9 @@ class EtcdDifferentialTest {
   }
 
   private static Limits withoutMinimumHistory(Limits old) {
-    return new Limits(
-        old.valueBytesMax(),
-        0,
-        Long.MAX_VALUE >> 24,
-        old.quotaBytes(),
-        old.leaseTtlMillisMin(),
-        old.leaseTtlMillisMax(),
-        old.keysOnLeaseMax(),
-        old.keysOfRangeDeleteMax(),
-        old.waitersOnLockMax(),
-        old.idleLocksMax(),
-        old.idleLockMillis(),
-        old.serverSilenceMillis(),
-        old.storedAnswersMax(),
-        old.storedAnswerMillisMax(),
-        old.storedAnswerMillisMin(),
-        old.storedAnswerBytesMax(),
-        old.endedLeasesMax());
+    return RecordCopy.of(old)
+        .with(Limits::historyRevisionsMin, 0)
+        .with(Limits::historyMillisMax, Long.MAX_VALUE >> 24)
+        .build();
   }
 }

@@ -43,6 +43,7 @@ import io.lockstep.kv.command.Role;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,18 +84,8 @@ class EtcdStreamsTest {
   @BeforeAll
   static void start() {
     Sizes usual = Sizes.DEFAULT;
-    Sizes sizes =
-        new Sizes(
-            usual.headerBytesMax(),
-            usual.targetBytesMax(),
-            usual.bodyBytesMax(),
-            WATCH_BYTES,
-            usual.pageBytesMax(),
-            usual.streamBytesMax(),
-            usual.unsentBytesMax(),
-            usual.connectionsMax(),
-            usual.connectionsPerAddressMax());
-    Times times = new Times(10_000, 10_000, 75_000, 60_000, 300, 1_000);
+    Sizes sizes = RecordCopy.of(usual).with(Sizes::bodiesBytesMax, WATCH_BYTES).build();
+    Times times = RecordCopy.of(Times.DEFAULT).with(Times::progressMillis, 300).build();
     trio = EtcdNodes.trio(new HttpOptions("127.0.0.1", 0, 1, sizes, times, List.of()));
     leader = new GrpcClient(trio.leader.port());
     follower = new GrpcClient(trio.follower.port());

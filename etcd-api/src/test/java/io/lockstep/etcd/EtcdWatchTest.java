@@ -11,6 +11,7 @@ import io.lockstep.frontend.fixture.RawHttpClient.Connection;
 import io.lockstep.frontend.fixture.TestNode;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.kv.command.Command;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -273,7 +274,9 @@ class EtcdWatchTest {
   void progressNotificationsHaveTheirOwnInterval() throws IOException {
     node.close();
     HttpOptions.Times hourly =
-        new HttpOptions.Times(10_000, 10_000, 75_000, 60_000, 3_600_000, 1_000);
+        RecordCopy.of(HttpOptions.Times.DEFAULT)
+            .with(HttpOptions.Times::progressMillis, 3_600_000)
+            .build();
     node =
         EtcdNodes.lone(
             new HttpOptions("127.0.0.1", 0, 1, HttpOptions.Sizes.DEFAULT, hourly, List.of())

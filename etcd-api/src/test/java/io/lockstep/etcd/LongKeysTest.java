@@ -19,6 +19,7 @@ import io.lockstep.frontend.server.HttpOptions.Sizes;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.kv.command.Level;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -73,16 +74,10 @@ class LongKeysTest {
   void largeIncompleteMessagesCountTowardsTheMemoryOfWatches() throws IOException {
     Sizes usual = Sizes.DEFAULT;
     Sizes sizes =
-        new Sizes(
-            usual.headerBytesMax(),
-            usual.targetBytesMax(),
-            20_000,
-            20_000,
-            usual.pageBytesMax(),
-            usual.streamBytesMax(),
-            usual.unsentBytesMax(),
-            usual.connectionsMax(),
-            usual.connectionsPerAddressMax());
+        RecordCopy.of(usual)
+            .with(Sizes::bodyBytesMax, 20_000)
+            .with(Sizes::bodiesBytesMax, 20_000)
+            .build();
     HttpOptions options =
         new HttpOptions("127.0.0.1", 0, 1, sizes, HttpOptions.Times.DEFAULT, List.of());
     byte[] incomplete = Arrays.copyOf(GrpcClient.frame(new byte[16_000]), 15_000);

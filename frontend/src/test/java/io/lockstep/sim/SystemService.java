@@ -29,6 +29,7 @@ import io.lockstep.service.CoordinatorOptions;
 import io.lockstep.service.CoordinatorParts;
 import io.lockstep.service.HostInfo;
 import io.lockstep.service.LevelSupport;
+import io.lockstep.testing.RecordCopy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -44,7 +45,9 @@ final class SystemService implements SimService<AppliedResult>, ServiceProcess {
   private static final long QUOTA_BYTES = 256 << 20;
   private static final long PROGRESS_MILLIS = 300;
   private static final CoordinatorOptions SMALL_QUEUES =
-      new CoordinatorOptions(512, 64 << 20, 32_768, 10_000, 20, 100, 50, 10_000, 500, 500, 250);
+      RecordCopy.of(CoordinatorOptions.DEFAULT)
+          .with(CoordinatorOptions::outstandingMax, 512)
+          .build();
   private static final long CHANGE_NANOS = 3_000_000_000L;
 
   private final SimNode<AppliedResult> node;

@@ -7,6 +7,7 @@ import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,18 +39,18 @@ class HostileHttpTest {
                 "127.0.0.1",
                 0,
                 1,
-                new HttpOptions.Sizes(
-                    sizes.headerBytesMax(),
-                    sizes.targetBytesMax(),
-                    sizes.bodyBytesMax(),
-                    3 << 20,
-                    sizes.pageBytesMax(),
-                    sizes.streamBytesMax(),
-                    sizes.unsentBytesMax(),
-                    1_000,
-                    1_000),
+                RecordCopy.of(sizes)
+                    .with(HttpOptions.Sizes::bodiesBytesMax, 3 << 20)
+                    .with(HttpOptions.Sizes::connectionsMax, 1_000)
+                    .with(HttpOptions.Sizes::connectionsPerAddressMax, 1_000)
+                    .build(),
                 new HttpOptions.Times(
-                    BODY_MILLIS, FIRST_REQUEST_MILLIS, IDLE_MILLIS, 60_000, 5_000, 1_000),
+                    /* bodyMillisMax= */ BODY_MILLIS,
+                    /* firstRequestMillisMax= */ FIRST_REQUEST_MILLIS,
+                    /* idleMillisMax= */ IDLE_MILLIS,
+                    /* streamStalledMillisMax= */ 60_000,
+                    /* progressMillis= */ 5_000,
+                    /* slowWriteMillis= */ 1_000),
                 List.of()));
     node.clock.stop();
     http = node.client();

@@ -12,6 +12,7 @@ import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -50,13 +51,9 @@ class RequestLinesTest {
                 0,
                 1,
                 HttpOptions.Sizes.DEFAULT,
-                new HttpOptions.Times(
-                    times.bodyMillisMax(),
-                    times.firstRequestMillisMax(),
-                    times.idleMillisMax(),
-                    times.streamStalledMillisMax(),
-                    times.progressMillis(),
-                    slowWriteMillis),
+                RecordCopy.of(HttpOptions.Times.DEFAULT)
+                    .with(HttpOptions.Times::slowWriteMillis, slowWriteMillis)
+                    .build(),
                 List.of()));
     lines.start();
     LOGGER.addAppender(lines);

@@ -11,6 +11,7 @@ import io.lockstep.frontend.port.HttpService;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.Trio;
+import io.lockstep.testing.RecordCopy;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,11 @@ class WatchMarksTest {
           0,
           1,
           HttpOptions.Sizes.DEFAULT,
-          new HttpOptions.Times(10_000, 10_000, 60_000, 10_000, PROGRESS_MILLIS, 1_000),
+          RecordCopy.of(HttpOptions.Times.DEFAULT)
+              .with(HttpOptions.Times::idleMillisMax, 60_000)
+              .with(HttpOptions.Times::streamStalledMillisMax, 10_000)
+              .with(HttpOptions.Times::progressMillis, PROGRESS_MILLIS)
+              .build(),
           List.of());
 
   @Test

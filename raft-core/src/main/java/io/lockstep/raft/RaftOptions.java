@@ -49,32 +49,6 @@ public record RaftOptions(
   /** An election timeout should last at least this many round trips. */
   private static final int ROUND_TRIPS = 10;
 
-  /** Options with {@link SnapshotOptions#DEFAULT}. */
-  public RaftOptions(
-      long heartbeatMillis,
-      long electionTimeoutMillisMin,
-      long electionTimeoutMillisMax,
-      int appendBytesMax,
-      int inflightMessagesMax,
-      int inflightBytesMax,
-      int tailBytesMax,
-      int applyBytesMax,
-      int requestsInflightMax,
-      long idleStampMillis) {
-    this(
-        heartbeatMillis,
-        electionTimeoutMillisMin,
-        electionTimeoutMillisMax,
-        appendBytesMax,
-        inflightMessagesMax,
-        inflightBytesMax,
-        tailBytesMax,
-        applyBytesMax,
-        requestsInflightMax,
-        idleStampMillis,
-        SnapshotOptions.DEFAULT);
-  }
-
   private static RaftOptions preset(
       long heartbeatMillis, long electionTimeoutMillisMin, int inflightBytesMax) {
     return new RaftOptions(
@@ -87,7 +61,8 @@ public record RaftOptions(
         /* tailBytesMax= */ 64 << 20,
         /* applyBytesMax= */ 8 << 20,
         /* requestsInflightMax= */ 4_096,
-        /* idleStampMillis= */ 1_000);
+        /* idleStampMillis= */ 1_000,
+        SnapshotOptions.DEFAULT);
   }
 
   /** The same options with at most {@code bytes} of entries in memory. */

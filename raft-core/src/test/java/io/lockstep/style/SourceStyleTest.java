@@ -47,6 +47,7 @@ class SourceStyleTest {
             "class A {\n"
                 + "  int f(S s) { return switch (s) { case B b -> 1; default -> 2; }; }\n}"),
         Arguments.of(Kind.MAIN, 1, "class A {"),
+        Arguments.of(Kind.TEST, 1, "class A { A a = new A(1, -2, 3L, 1 << 20, 0.5, true); }"),
         Arguments.of(Kind.TEST, 2, "class A {\n  void f() { Thread.sleep(1); }\n}"),
         Arguments.of(Kind.TEST, 2, "class A {\n  void f() { TimeUnit.SECONDS.sleep(1); }\n}"),
         Arguments.of(Kind.TEST, 2, "class A {\n  @Disabled void f() {}\n}"),
@@ -73,6 +74,7 @@ class SourceStyleTest {
         Arguments.of(Kind.MAIN, "class A {\n  void f() {\n" + "\n".repeat(58) + "  }\n}"),
         Arguments.of(Kind.TEST, "class A {\n  void f() {\n" + "\n".repeat(98) + "  }\n}"),
         Arguments.of(Kind.MAIN, "record A(int x) { A { x++; } }"),
+        Arguments.of(Kind.TEST, "class A { A a = new A(1, 2, 3, 4, 5, /* size= */ 6, b); }"),
         Arguments.of(
             Kind.DETERMINISTIC,
             "class A { int f(S s) { return switch (s) { case B(var _) -> 1; case C _ -> 2; }; } }"),

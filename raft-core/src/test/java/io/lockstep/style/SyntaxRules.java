@@ -1,14 +1,17 @@
 package io.lockstep.style;
 
 import com.sun.source.tree.AnnotationTree;
+import com.sun.source.tree.BinaryTree;
 import com.sun.source.tree.CaseTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.DefaultCaseLabelTree;
 import com.sun.source.tree.IdentifierTree;
+import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.ModifiersTree;
+import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.PatternCaseLabelTree;
 import com.sun.source.tree.SwitchExpressionTree;
 import com.sun.source.tree.SwitchTree;
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class SyntaxRules {
   private static final int METHOD_LINES_MAX = 60;
   private static final int TEST_METHOD_LINES_MAX = 100;
+  private static final int BARE_LITERALS_MAX = 5;
   private static final Pattern VAGUE_NAME = Pattern.compile(".*(Impl|Manager|Helper|Utils?)");
   private static final Pattern SLEEPER =
       Pattern.compile("(.*\\.)?(Thread|TimeUnit|[A-Z]*SECONDS|MINUTES)");
@@ -151,6 +155,32 @@ final class SyntaxRules {
         report(lineOf(tree), "a method has at most " + max + " lines, this one " + length);
       }
       return super.visitMethod(tree, null);
+    }
+
+    @Override
+    public @Nullable Void visitNewClass(NewClassTree tree, @Nullable Void unused) {
+      if (tree.getArguments().stream().filter(this::isBareLiteral).count() > BARE_LITERALS_MAX) {
+        report(lineOf(tree), "a row of bare literals: use /* name= */ comments, or RecordCopy");
+      }
+      return super.visitNewClass(tree, null);
+    }
+
+    private boolean isBareLiteral(Tree argument) {
+      if (!isNumberOrBoolean(argument)) {
+        return false;
+      }
+      int start = (int) positions.getStartPosition(unit, argument);
+      return !source.text().substring(0, start).stripTrailing().endsWith("= */");
+    }
+
+    private static boolean isNumberOrBoolean(Tree tree) {
+      return switch (tree) {
+        case LiteralTree literal ->
+            literal.getValue() instanceof Number || literal.getValue() instanceof Boolean;
+        case BinaryTree both ->
+            isNumberOrBoolean(both.getLeftOperand()) && isNumberOrBoolean(both.getRightOperand());
+        default -> false;
+      };
     }
 
     @Override

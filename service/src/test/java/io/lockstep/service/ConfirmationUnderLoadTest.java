@@ -16,6 +16,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.CoordinatorFixture.Answers;
+import io.lockstep.testing.RecordCopy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,9 @@ class ConfirmationUnderLoadTest {
 
   /** The defaults, with fewer outstanding requests, so that the limit is reached soon. */
   private static final CoordinatorOptions SMALL =
-      new CoordinatorOptions(160, 64 << 20, 32_768, 10_000, 20, 100, 50, 10_000, 500, 500, 250);
+      RecordCopy.of(CoordinatorOptions.DEFAULT)
+          .with(CoordinatorOptions::outstandingMax, 160)
+          .build();
 
   private static long acquireElsewhere(CoordinatorFixture node) {
     LockAcquire first =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.node.ReadCompletion;
 import io.lockstep.service.CoordinatorFixture.ReadAnswers;
+import io.lockstep.testing.RecordCopy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -106,7 +107,13 @@ class LinearizableReadsTest {
   @Test
   void readsAboveTheLimitAreRefused() {
     CoordinatorOptions small =
-        new CoordinatorOptions(16, 1 << 20, 3, 100, 20, 100, 50, 100, 500, 500, 250);
+        RecordCopy.of(CoordinatorOptions.DEFAULT)
+            .with(CoordinatorOptions::outstandingMax, 16)
+            .with(CoordinatorOptions::outstandingBytesMax, 1 << 20)
+            .with(CoordinatorOptions::readsMax, 3)
+            .with(CoordinatorOptions::waitsMax, 100)
+            .with(CoordinatorOptions::renewalsMax, 100)
+            .build();
     CoordinatorFixture full = new CoordinatorFixture(small, 0);
     for (int i = 0; i < 3; i++) {
       assertTrue(full.read(5_000).refused.isEmpty());

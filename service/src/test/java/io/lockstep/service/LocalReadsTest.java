@@ -10,6 +10,7 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.lease.LeaseView;
 import io.lockstep.service.CoordinatorFixture.ReadAnswers;
+import io.lockstep.testing.RecordCopy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -116,7 +117,13 @@ class LocalReadsTest {
   @Test
   void waitsAboveTheLimitAreRefused() {
     CoordinatorOptions small =
-        new CoordinatorOptions(16, 1 << 20, 2, 100, 20, 100, 50, 100, 500, 500, 250);
+        RecordCopy.of(CoordinatorOptions.DEFAULT)
+            .with(CoordinatorOptions::outstandingMax, 16)
+            .with(CoordinatorOptions::outstandingBytesMax, 1 << 20)
+            .with(CoordinatorOptions::readsMax, 2)
+            .with(CoordinatorOptions::waitsMax, 100)
+            .with(CoordinatorOptions::renewalsMax, 100)
+            .build();
     CoordinatorFixture full = new CoordinatorFixture(small, 0);
     ReadAnswers[] answers = {new ReadAnswers(), new ReadAnswers(), new ReadAnswers()};
     for (ReadAnswers one : answers) {

@@ -28,6 +28,7 @@ import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
 import io.lockstep.service.CoordinatorFixture.Answers;
+import io.lockstep.testing.RecordCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -582,7 +583,7 @@ class LockWaitsTest {
   @Test
   void waitsAboveTheLimitAreRefused() {
     CoordinatorOptions small =
-        new CoordinatorOptions(64, 1 << 20, 100, 2, 20, 100, 50, 100, 500, 500, 250);
+        RecordCopy.of(CoordinatorOptions.DEFAULT).with(CoordinatorOptions::waitsMax, 2).build();
     CoordinatorFixture full = new CoordinatorFixture(small, 0);
     for (int i = 0; i < 3; i++) {
       Answers answers = new Answers();

@@ -25,6 +25,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.service.CoordinatorFixture.Answers;
+import io.lockstep.testing.RecordCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +116,13 @@ class SubmittingTest {
   @Test
   void requestsAreRefusedInTheOrderOfTheirPriority() {
     CoordinatorOptions limits =
-        new CoordinatorOptions(16, 1 << 20, 100, 100, 20, 100, 50, 100, 500, 500, 250);
+        RecordCopy.of(CoordinatorOptions.DEFAULT)
+            .with(CoordinatorOptions::outstandingMax, 16)
+            .with(CoordinatorOptions::outstandingBytesMax, 1 << 20)
+            .with(CoordinatorOptions::readsMax, 100)
+            .with(CoordinatorOptions::waitsMax, 100)
+            .with(CoordinatorOptions::renewalsMax, 100)
+            .build();
     CoordinatorFixture small = new CoordinatorFixture(limits, 0);
     int writes = submitUntilRefused(small, put("k"));
     int acquires = submitUntilRefused(small, new Command.LeaseGrant(5_000, 1));

@@ -68,6 +68,7 @@ import io.lockstep.kv.watch.WatchCursor;
 import io.lockstep.kv.watch.WatchStep;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.testing.RecordCopy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -81,28 +82,21 @@ class ContractRestoreTest {
 
   private static State stateAt(long revision, long index) {
     State empty = State.EMPTY;
-    return new State(
-        index,
-        0,
-        empty.level(),
-        empty.limits(),
-        EventLog.startingAt(revision, 0, Stamp.NONE, empty.keys(), List.of()),
-        empty.leases(),
-        empty.locks(),
-        empty.tickets(),
-        empty.requests(),
-        empty.sequencesAndFences(),
-        empty.workers(),
-        empty.latchesAndPeriods(),
-        empty.shards(),
-        empty.members(),
-        empty.access(),
-        empty.backups(),
-        empty.tree(),
-        empty.intents(),
-        empty.jobs(),
-        empty.contention(),
-        0);
+    return RecordCopy.of(empty)
+        .with(State::appliedIndex, index)
+        .with(State::clusterTimeMillis, 0)
+        .with(State::log, EventLog.startingAt(revision, 0, Stamp.NONE, empty.keys(), List.of()))
+        .with(State::expiryLagMillis, 0)
+        .build();
+  }
+
+  /**
+   * If this fails for a new part of the state: a restore drops each part that {@link NewEpoch} does
+   * not set. Set it there unless it must be dropped, and then change the number.
+   */
+  @Test
+  void restoreHasARuleForEachPartOfTheState() {
+    assertEquals(21, State.class.getRecordComponents().length);
   }
 
   private static long take(TestMachine cluster, String name) {

@@ -43,7 +43,20 @@ class ContractTreeImportTest {
   }
 
   private static ImportedNode node(String path, Bytes data, List<AclEntry> acl, int children) {
-    return new ImportedNode(path, data, acl, 10, 20, 30, 40, 50, 6, 7, children, 900, false);
+    return new ImportedNode(
+        path,
+        data,
+        acl,
+        /* czxid= */ 10,
+        /* mzxid= */ 20,
+        /* pzxid= */ 30,
+        /* ctime= */ 40,
+        /* mtime= */ 50,
+        /* version= */ 6,
+        /* aversion= */ 7,
+        children,
+        /* childrenCreated= */ 900,
+        /* isAncestor= */ false);
   }
 
   private static ImportedNode node(String path, int children) {
@@ -51,7 +64,20 @@ class ContractTreeImportTest {
   }
 
   private static ImportedNode ancestor(String path, List<AclEntry> acl) {
-    return new ImportedNode(path, Bytes.EMPTY, acl, 0, 0, 30, 0, 0, 0, 1, 1, 5, true);
+    return new ImportedNode(
+        path,
+        Bytes.EMPTY,
+        acl,
+        /* czxid= */ 0,
+        /* mzxid= */ 0,
+        /* pzxid= */ 30,
+        /* ctime= */ 0,
+        /* mtime= */ 0,
+        /* version= */ 0,
+        /* aversion= */ 1,
+        /* children= */ 1,
+        /* childrenCreated= */ 5,
+        /* isAncestor= */ true);
   }
 
   private Result send(List<Identity> identities, ImportedNode... nodes) {
@@ -78,7 +104,20 @@ class ContractTreeImportTest {
     assertEquals(2, written(node("/a", 2), node("/a/x", 0)));
     assertEquals(1, written(node("/a/y", 0)));
 
-    assertEquals(new Stat(10, 20, 40, 50, 6, 1_798, 7, 0, 4, 2, 30), present("/a").stat());
+    assertEquals(
+        new Stat(
+            /* czxid= */ 10,
+            /* mzxid= */ 20,
+            /* ctime= */ 40,
+            /* mtime= */ 50,
+            /* version= */ 6,
+            /* cversion= */ 1_798,
+            /* aversion= */ 7,
+            /* ephemeralOwner= */ 0,
+            /* dataLength= */ 4,
+            /* numChildren= */ 2,
+            /* pzxid= */ 30),
+        present("/a").stat());
     TreeStep next = newNode("/a/n", TreeStep.Create.PERSISTENT_SEQUENTIAL);
     assertEquals("/a/n0000000900", TestSession.open(cluster).apply(next).steps().get(0).path());
   }

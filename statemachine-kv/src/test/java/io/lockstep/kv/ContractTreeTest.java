@@ -54,9 +54,48 @@ class ContractTreeTest {
 
   @Test
   void newTreeHasTheNodesOfANewZooKeeper() {
-    assertEquals(new Stat(0, 0, 0, 0, 0, -1, 0, 0, 0, 1, 0), client.stat("/"));
-    assertEquals(new Stat(0, 0, 0, 0, 0, -2, 0, 0, 0, 2, 0), client.stat("/zookeeper"));
-    assertEquals(new Stat(0, 0, 0, 0, 0, 0, -1, 0, 0, 0, 0), client.stat("/zookeeper/config"));
+    assertEquals(
+        new Stat(
+            /* czxid= */ 0,
+            /* mzxid= */ 0,
+            /* ctime= */ 0,
+            /* mtime= */ 0,
+            /* version= */ 0,
+            /* cversion= */ -1,
+            /* aversion= */ 0,
+            /* ephemeralOwner= */ 0,
+            /* dataLength= */ 0,
+            /* numChildren= */ 1,
+            /* pzxid= */ 0),
+        client.stat("/"));
+    assertEquals(
+        new Stat(
+            /* czxid= */ 0,
+            /* mzxid= */ 0,
+            /* ctime= */ 0,
+            /* mtime= */ 0,
+            /* version= */ 0,
+            /* cversion= */ -2,
+            /* aversion= */ 0,
+            /* ephemeralOwner= */ 0,
+            /* dataLength= */ 0,
+            /* numChildren= */ 2,
+            /* pzxid= */ 0),
+        client.stat("/zookeeper"));
+    assertEquals(
+        new Stat(
+            /* czxid= */ 0,
+            /* mzxid= */ 0,
+            /* ctime= */ 0,
+            /* mtime= */ 0,
+            /* version= */ 0,
+            /* cversion= */ 0,
+            /* aversion= */ -1,
+            /* ephemeralOwner= */ 0,
+            /* dataLength= */ 0,
+            /* numChildren= */ 0,
+            /* pzxid= */ 0),
+        client.stat("/zookeeper/config"));
     assertEquals(Bytes.EMPTY, tree().node("/zookeeper/config").data());
     assertEquals(TreeError.NO_AUTH, client.error(setData("/zookeeper/config", 1)));
     assertEquals(TreeError.NODE_EXISTS, client.error(newNode("/")));
@@ -79,7 +118,18 @@ class ContractTreeTest {
     assertEquals("/a/0000000001", numbered.steps().getFirst().path());
     assertEquals(client.id(), client.stat("/a/0000000001").ephemeralOwner());
     assertEquals(
-        new Stat(created, changed, 5_000, 6_000, 1, 3, 1, 0, 7, 1, numbered.revision()),
+        new Stat(
+            created,
+            changed,
+            /* ctime= */ 5_000,
+            /* mtime= */ 6_000,
+            /* version= */ 1,
+            /* cversion= */ 3,
+            /* aversion= */ 1,
+            /* ephemeralOwner= */ 0,
+            /* dataLength= */ 7,
+            /* numChildren= */ 1,
+            numbered.revision()),
         client.stat("/a"));
   }
 

@@ -1,4 +1,7 @@
-/** Decides which tests a run includes, reports on the run, starts JVMs and waits for conditions. */
+/**
+ * Decides which tests a run includes, reports on the run, starts JVMs, waits for conditions and
+ * copies records.
+ */
 @NullMarked
 package io.lockstep.testing;
 

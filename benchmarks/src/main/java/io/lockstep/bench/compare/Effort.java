@@ -13,8 +13,22 @@ import java.util.Locale;
  * @param leases that expire at once
  */
 public record Effort(int warmup, int turns, int seconds, int rounds, int keys, int leases) {
-  public static final Effort FULL = new Effort(30, 4, 1, 2, 1_000_000, 100_000);
-  public static final Effort QUICK = new Effort(15, 2, 1, 1, 200_000, 100_000);
+  public static final Effort FULL =
+      new Effort(
+          /* warmup= */ 30,
+          /* turns= */ 4,
+          /* seconds= */ 1,
+          /* rounds= */ 2,
+          /* keys= */ 1_000_000,
+          /* leases= */ 100_000);
+  public static final Effort QUICK =
+      new Effort(
+          /* warmup= */ 15,
+          /* turns= */ 2,
+          /* seconds= */ 1,
+          /* rounds= */ 1,
+          /* keys= */ 200_000,
+          /* leases= */ 100_000);
 
   /** For works that need only turns of one second. */
   public static Effort ofTurns(int warmup, int turns) {

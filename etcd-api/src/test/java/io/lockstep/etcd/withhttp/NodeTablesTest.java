@@ -15,6 +15,7 @@ import io.lockstep.service.Coordinator;
 import io.lockstep.service.CoordinatorOptions;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -114,12 +115,22 @@ class NodeTablesTest {
     long writeBytes = table == Table.BYTES_OF_WRITES ? 450_000 : 64 << 20;
     long memory = table.body.contains(PADDING) ? 2 << 20 : 64 << 20;
     Sizes sizes =
-        new Sizes(16 << 10, 40 << 10, 1 << 20, memory, 1 << 20, 256 << 10, 128 << 20, 1_000, 1_000);
+        RecordCopy.of(Sizes.DEFAULT)
+            .with(Sizes::bodyBytesMax, 1 << 20)
+            .with(Sizes::bodiesBytesMax, memory)
+            .with(Sizes::connectionsMax, 1_000)
+            .with(Sizes::connectionsPerAddressMax, 1_000)
+            .build();
     node =
         HttpTestNode.lone(
             new HttpOptions("127.0.0.1", 0, 1, sizes, HttpOptions.Times.DEFAULT, List.of()),
-            new CoordinatorOptions(
-                REQUESTS, writeBytes, 8, 8, 20, 100, 50, 10_000, 60_000, 500, 250));
+            RecordCopy.of(CoordinatorOptions.DEFAULT)
+                .with(CoordinatorOptions::outstandingMax, REQUESTS)
+                .with(CoordinatorOptions::outstandingBytesMax, writeBytes)
+                .with(CoordinatorOptions::readsMax, 8)
+                .with(CoordinatorOptions::waitsMax, 8)
+                .with(CoordinatorOptions::stallMillisMax, 60_000)
+                .build());
     http = node.client();
     TestUsers users = new TestUsers(node);
     greedy = user(users, "greedy", table);

@@ -16,6 +16,7 @@ import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.frontend.server.HttpOptions.Sizes;
 import io.lockstep.frontend.server.HttpOptions.Times;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.testing.RecordCopy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,17 +36,7 @@ class RequestMemoryTest {
   @BeforeEach
   void start() throws Exception {
     Sizes usual = Sizes.DEFAULT;
-    Sizes sizes =
-        new Sizes(
-            usual.headerBytesMax(),
-            usual.targetBytesMax(),
-            usual.bodyBytesMax(),
-            usual.bodyBytesMax(),
-            usual.pageBytesMax(),
-            usual.streamBytesMax(),
-            usual.unsentBytesMax(),
-            usual.connectionsMax(),
-            usual.connectionsPerAddressMax());
+    Sizes sizes = RecordCopy.of(usual).with(Sizes::bodiesBytesMax, usual.bodyBytesMax()).build();
     node = HttpTestNode.lone(new HttpOptions("127.0.0.1", 0, 1, sizes, Times.DEFAULT, List.of()));
     http = node.client();
   }

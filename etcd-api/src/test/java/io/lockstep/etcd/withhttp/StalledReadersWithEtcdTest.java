@@ -8,6 +8,7 @@ import io.lockstep.frontend.fixture.TestCertificates;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.raft.tls.TlsSource;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -39,8 +40,11 @@ class StalledReadersWithEtcdTest {
   private void start(int stalledMillisMax, int idleMillisMax, long unsentBytesMax, boolean tls)
       throws Exception {
     HttpOptions.Times times =
-        new HttpOptions.Times(
-            10_000, 10_000, idleMillisMax, stalledMillisMax, PROGRESS_MILLIS, 1_000);
+        RecordCopy.of(HttpOptions.Times.DEFAULT)
+            .with(HttpOptions.Times::idleMillisMax, idleMillisMax)
+            .with(HttpOptions.Times::streamStalledMillisMax, stalledMillisMax)
+            .with(HttpOptions.Times::progressMillis, PROGRESS_MILLIS)
+            .build();
     HttpOptions plain =
         new HttpOptions("127.0.0.1", 0, 1, HttpOptions.Sizes.DEFAULT, times, List.of());
     HttpOptions options = tls ? plain.withTls(TlsSource.of(TestCertificates.PROD.node())) : plain;

@@ -59,15 +59,16 @@ public record HttpOptions(
     /** The documented defaults. */
     public static final Sizes DEFAULT =
         new Sizes(
-            16 << 10,
-            40 << 10, // The longest prefix with each byte escaped, and a cursor.
-            1_536 << 10,
-            Runtime.getRuntime().maxMemory() / 8,
-            1 << 20,
-            256 << 10,
-            128 << 20,
-            20_000,
-            2_000);
+            /* headerBytesMax= */ 16 << 10,
+            // The longest prefix with each byte escaped, and a cursor.
+            /* targetBytesMax= */ 40 << 10,
+            /* bodyBytesMax= */ 1_536 << 10,
+            /* bodiesBytesMax= */ Runtime.getRuntime().maxMemory() / 8,
+            /* pageBytesMax= */ 1 << 20,
+            /* streamBytesMax= */ 256 << 10,
+            /* unsentBytesMax= */ 128 << 20,
+            /* connectionsMax= */ 20_000,
+            /* connectionsPerAddressMax= */ 2_000);
 
     public Sizes {
       Invariant.check(headerBytesMax > 0 && targetBytesMax > 0, "limits are positive");

@@ -9,6 +9,7 @@ import io.lockstep.raft.tls.TlsEngine;
 import io.lockstep.raft.tls.TlsSource;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import io.vertx.core.Vertx;
 import java.io.FilterOutputStream;
@@ -52,7 +53,9 @@ class SilentHandshakesTest {
   /** No time limit ends a handshake, so a place that a silent client held would never be free. */
   private static HttpOptions options(TlsEngine engine) {
     HttpOptions.Times patient =
-        new HttpOptions.Times(10_000, 3_600_000, 75_000, 60_000, 4_000, 1_000);
+        RecordCopy.of(HttpOptions.Times.DEFAULT)
+            .with(HttpOptions.Times::firstRequestMillisMax, 3_600_000)
+            .build();
     return new HttpOptions("127.0.0.1", 0, 1, HttpOptions.Sizes.DEFAULT, patient, List.of())
         .withTls(TlsSource.of(TestCertificates.PROD.node(), engine));
   }

@@ -22,6 +22,7 @@ import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.Trio;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.io.EOFException;
 import java.io.IOException;
@@ -131,16 +132,10 @@ class BatchLifetimeTest {
   private static HttpOptions withSmallBudget() {
     HttpOptions.Sizes usual = HttpOptions.Sizes.DEFAULT;
     HttpOptions.Sizes sizes =
-        new HttpOptions.Sizes(
-            usual.headerBytesMax(),
-            usual.targetBytesMax(),
-            (int) BUDGET_BYTES,
-            BUDGET_BYTES,
-            usual.pageBytesMax(),
-            usual.streamBytesMax(),
-            usual.unsentBytesMax(),
-            usual.connectionsMax(),
-            usual.connectionsPerAddressMax());
+        RecordCopy.of(usual)
+            .with(HttpOptions.Sizes::bodyBytesMax, (int) BUDGET_BYTES)
+            .with(HttpOptions.Sizes::bodiesBytesMax, BUDGET_BYTES)
+            .build();
     return new HttpOptions("127.0.0.1", 0, 1, sizes, HttpOptions.Times.DEFAULT, List.of());
   }
 

@@ -21,6 +21,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.tls.TlsSource;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -235,7 +236,11 @@ class ContractTest {
   }
 
   private void slowBodies() throws IOException {
-    Times shortTimes = new Times(200, 10_000, 75_000, 60_000, 5_000, 1_000);
+    Times shortTimes =
+        RecordCopy.of(Times.DEFAULT)
+            .with(Times::bodyMillisMax, 200)
+            .with(Times::progressMillis, 5_000)
+            .build();
     HttpOptions options = new HttpOptions("127.0.0.1", 0, 1, Sizes.DEFAULT, shortTimes, List.of());
     try (HttpTestNode node = HttpTestNode.lone(options)) {
       List<RawHttpClient.Connection> connections = new ArrayList<>();
@@ -260,17 +265,7 @@ class ContractTest {
 
   private void tooManyConnections() throws IOException {
     Sizes defaults = Sizes.DEFAULT;
-    Sizes oneConnection =
-        new Sizes(
-            defaults.headerBytesMax(),
-            defaults.targetBytesMax(),
-            defaults.bodyBytesMax(),
-            defaults.bodiesBytesMax(),
-            defaults.pageBytesMax(),
-            defaults.streamBytesMax(),
-            defaults.unsentBytesMax(),
-            defaults.connectionsMax(),
-            1);
+    Sizes oneConnection = RecordCopy.of(defaults).with(Sizes::connectionsPerAddressMax, 1).build();
     HttpOptions options =
         new HttpOptions("127.0.0.1", 0, 1, oneConnection, Times.DEFAULT, List.of());
     try (HttpTestNode node = HttpTestNode.lone(options);

@@ -9,6 +9,7 @@ import io.lockstep.frontend.fixture.RawHttpClient;
 import io.lockstep.frontend.fixture.RawHttpClient.Stream;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.testing.RecordCopy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +26,11 @@ class GroupMarksTest {
           0,
           1,
           HttpOptions.Sizes.DEFAULT,
-          new HttpOptions.Times(10_000, 10_000, 60_000, 10_000, 300, 1_000),
+          RecordCopy.of(HttpOptions.Times.DEFAULT)
+              .with(HttpOptions.Times::idleMillisMax, 60_000)
+              .with(HttpOptions.Times::streamStalledMillisMax, 10_000)
+              .with(HttpOptions.Times::progressMillis, 300)
+              .build(),
           List.of());
 
   @Test

@@ -12,6 +12,7 @@ import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.frontend.fixture.RawHttpClient.Stream;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.io.EOFException;
 import java.util.ArrayList;
@@ -36,7 +37,11 @@ class ManyWatchesTest {
                 0,
                 1,
                 HttpOptions.Sizes.DEFAULT,
-                new HttpOptions.Times(10_000, 10_000, 60_000, 10_000, 300, 1_000),
+                RecordCopy.of(HttpOptions.Times.DEFAULT)
+                    .with(HttpOptions.Times::idleMillisMax, 60_000)
+                    .with(HttpOptions.Times::streamStalledMillisMax, 10_000)
+                    .with(HttpOptions.Times::progressMillis, 300)
+                    .build(),
                 List.of()));
     http = node.client();
   }

@@ -13,6 +13,7 @@ import io.lockstep.frontend.fixture.RawHttpClient.Response;
 import io.lockstep.frontend.fixture.RawHttpClient.Stream;
 import io.lockstep.frontend.server.HttpOptions;
 import io.lockstep.http.fixture.LoneNode;
+import io.lockstep.testing.RecordCopy;
 import io.lockstep.testing.Waiting;
 import java.io.EOFException;
 import java.net.ConnectException;
@@ -26,7 +27,12 @@ class WatchTest {
 
   @RegisterExtension
   static final LoneNode LONE =
-      LoneNode.withSmallBuffers(new HttpOptions.Times(10_000, 10_000, 60_000, 1_500, 300, 1_000))
+      LoneNode.withSmallBuffers(
+              RecordCopy.of(HttpOptions.Times.DEFAULT)
+                  .with(HttpOptions.Times::idleMillisMax, 60_000)
+                  .with(HttpOptions.Times::streamStalledMillisMax, 1_500)
+                  .with(HttpOptions.Times::progressMillis, 300)
+                  .build())
           .perTest();
 
   private Stream watch(String target, String... headers) throws Exception {

@@ -326,7 +326,16 @@ public abstract class LogDamageContract {
   /** Appends a torn record whose payload is a record with a high {@code forcedUpTo}. */
   private List<Entry> recoveredWithForgery(Bytes owner) throws IOException {
     byte[] forged = new byte[RecordCodec.HEAD_BYTES];
-    JournalRecord claim = new JournalRecord(JournalRecord.Type.MARK, 0, FIRST, 1000, 999, 0, 0, 0);
+    JournalRecord claim =
+        new JournalRecord(
+            JournalRecord.Type.MARK,
+            /* kindCode= */ 0,
+            FIRST,
+            /* sequence= */ 1000,
+            /* forcedUpTo= */ 999,
+            /* index= */ 0,
+            /* term= */ 0,
+            /* clusterTimeMillis= */ 0);
     new RecordCodec(owner).encode(claim, Bytes.EMPTY, forged, 0);
     SegmentedJournal journal = fixture.open();
     journal.append(List.of(entry(1, 1, 10)));

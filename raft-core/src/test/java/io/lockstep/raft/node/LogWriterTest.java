@@ -16,6 +16,7 @@ import io.lockstep.raft.RaftStatus.RoleName;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.spi.NoSpaceException;
+import io.lockstep.testing.RecordCopy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -397,8 +398,11 @@ class LogWriterTest {
     node.hardState = MemoryHardState.of(new HardState(3, null), node.trace);
     long weight = NodeFixture.entry(1, 1).weightBytes();
     node.raftOptions =
-        new RaftOptions(
-            100, 500, 1_000, 1 << 20, 64, 8 << 20, (int) (100 * (weight + 2)), 8 << 20, 16, 1_000);
+        RecordCopy.of(RaftOptions.LAN)
+            .with(RaftOptions::inflightMessagesMax, 64)
+            .with(RaftOptions::tailBytesMax, (int) (100 * (weight + 2)))
+            .with(RaftOptions::requestsInflightMax, 16)
+            .build();
     node.start();
     assertEquals(new EntryId(3, 200), node.core.recoveredLog.last());
     assertEquals(200, node.core.recoveredLog.tail().getLast().index());

@@ -10,6 +10,7 @@ import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftOptions;
+import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.journal.MemoryRepairs;
 import io.lockstep.raft.spi.ChunkSource;
@@ -21,6 +22,7 @@ import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
 import io.lockstep.raft.spi.StateSnapshot;
 import io.lockstep.raft.spi.Transport;
+import io.lockstep.testing.RecordCopy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +35,20 @@ import org.jspecify.annotations.Nullable;
 
 /** A node with a scripted core on virtual time, and a trace of its operations. */
 final class NodeFixture {
+  static final SnapshotOptions SMALL_LOG =
+      new SnapshotOptions(
+          /* entriesMax= */ 3,
+          /* entryBytesMax= */ 10_000,
+          /* segmentsMax= */ 4,
+          /* tailEntries= */ 0,
+          /* catchUpBytesMax= */ 0,
+          /* retryMillis= */ 200);
+  static final SnapshotOptions LONG_LOG =
+      RecordCopy.of(SMALL_LOG)
+          .with(SnapshotOptions::entryBytesMax, 1 << 20)
+          .with(SnapshotOptions::segmentsMax, 400)
+          .build();
+
   static final int HEAP_BYTES = 1 << 20;
   static final NodeId SELF = new NodeId("n1");
   static final NodeId PEER = new NodeId("n2");
@@ -310,13 +326,26 @@ final class NodeFixture {
   }
 
   static NodeOptions withForceBytes(long bytes) {
-    return new NodeOptions(
-        4_096, 32 << 20, 500, 16_384, 4_096, 64 << 20, 64 << 20, bytes, 4_096, 10, 1_000);
+    return RecordCopy.of(NodeOptions.DEFAULT)
+        .with(NodeOptions::forceBytesMax, bytes)
+        .with(NodeOptions::tickMillis, 10)
+        .build();
   }
 
   /** Small queues, so that a test can fill them. */
   static NodeOptions smallQueues() {
-    return new NodeOptions(8, 1_000, 500, 5, 6, 1_000, 300, 8 << 20, 4, 10, 1_000);
+    return new NodeOptions(
+        /* proposalsMax= */ 8,
+        /* proposalBytesMax= */ 1_000,
+        /* proposalAgeMillisMax= */ 500,
+        /* readsMax= */ 5,
+        /* messagesMax= */ 6,
+        /* messageBytesMax= */ 1_000,
+        /* logBacklogBytesMax= */ 300,
+        /* forceBytesMax= */ 8 << 20,
+        /* applyEntriesMax= */ 4,
+        /* tickMillis= */ 10,
+        /* roomRetryMillis= */ 1_000);
   }
 
   static Effect committed(Input.Proposal proposal, long index) {

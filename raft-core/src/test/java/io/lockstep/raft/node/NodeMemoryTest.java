@@ -32,7 +32,14 @@ class NodeMemoryTest {
   @BeforeEach
   void beginSnapshot() {
     node.raftOptions =
-        RaftOptions.LAN.withSnapshots(new SnapshotOptions(3, 1 << 30, 4, 0, 0, RETRY_MILLIS));
+        RaftOptions.LAN.withSnapshots(
+            new SnapshotOptions(
+                /* entriesMax= */ 3,
+                /* entryBytesMax= */ 1 << 30,
+                /* segmentsMax= */ 4,
+                /* tailEntries= */ 0,
+                /* catchUpBytesMax= */ 0,
+                /* retryMillis= */ RETRY_MILLIS));
     node.shortOfMemory = true;
     node.start().core.role = RoleName.LEADER;
     node.effectsNow(append(1, 3, 1), new Effect.Apply(entries(1, 3, 1)));

@@ -36,12 +36,11 @@ import org.junit.jupiter.api.Test;
 /** Tests when a node takes, sends and installs snapshots, and how it starts with one. */
 class NodeSnapshotsTest {
   private static final Membership MEMBERS = new Membership(List.of(SELF));
-  private static final SnapshotOptions OPTIONS = new SnapshotOptions(3, 10_000, 4, 0, 0, 200);
 
   private final NodeFixture node = new NodeFixture();
 
   private NodeFixture started() {
-    return started(OPTIONS);
+    return started(NodeFixture.SMALL_LOG);
   }
 
   private NodeFixture started(SnapshotOptions options) {
@@ -84,7 +83,7 @@ class NodeSnapshotsTest {
   @Test
   void eachOperationOfASharedEntryCountsAsAnEntry() {
     node.operationsPerEntry = 50;
-    started(OPTIONS.withEntriesMax(100)).effects(append(1, 1, 1), apply(1, 1));
+    started(NodeFixture.SMALL_LOG.withEntriesMax(100)).effects(append(1, 1, 1), apply(1, 1));
     assertEquals(List.of(), stored());
     node.effects(append(2, 2, 1), apply(2, 2));
     assertEquals(1, stored().size());
@@ -92,7 +91,7 @@ class NodeSnapshotsTest {
 
   @Test
   void smallStateGetsAnEarlySnapshotOnlyAfterSharedOperationsAndAPause() {
-    started(OPTIONS.withEntriesMax(100)).time.passMillis(10_000);
+    started(NodeFixture.SMALL_LOG.withEntriesMax(100)).time.passMillis(10_000);
     node.effects(append(1, 20, 1), apply(1, 20));
     assertEquals(List.of(), stored());
 
@@ -126,7 +125,7 @@ class NodeSnapshotsTest {
   /** This happens while a follower with a full disk still needs the whole log. */
   @Test
   void snapshotsAreNotRepeatedWhileTheyFreeNoSegments() {
-    started(new SnapshotOptions(1_000, 10_000, 4, 0, 0, 200));
+    started(NodeFixture.SMALL_LOG.withEntriesMax(1_000));
     node.log.segments = 4;
     for (int i = 1; i <= 50; i++) {
       node.effects(append(i, i, 1));
@@ -146,7 +145,7 @@ class NodeSnapshotsTest {
   /** Otherwise snapshots would write more than the log does. */
   @Test
   void aLargeStateIsWrittenWhenTheEntriesOutweighIt() {
-    started(new SnapshotOptions(3, 1 << 20, 400, 0, 0, 200));
+    started(NodeFixture.LONG_LOG);
     node.state = Bytes.wrap(new byte[5 << 20]);
     node.effects(append(1, 3, 1), apply(1, 3));
     assertEquals(1, stored().size(), "the first snapshot shows the size of the state");
@@ -158,7 +157,7 @@ class NodeSnapshotsTest {
 
   @Test
   void aLargeStateGetsAnEarlySnapshotWhenSharedOperationsTakeLongerThanItsLoad() {
-    started(new SnapshotOptions(10_000, 1 << 20, 400, 0, 0, 200));
+    started(NodeFixture.LONG_LOG.withEntriesMax(10_000));
     node.state = Bytes.wrap(new byte[5 << 20]);
     node.operationsPerEntry = 10_000;
     node.effects(append(1, 1, 1), apply(1, 1));
@@ -173,7 +172,7 @@ class NodeSnapshotsTest {
   /** Otherwise a restart might have to apply any number of entries. */
   @Test
   void aLargeStateIsWrittenAfterTwentyTimesTheEntriesOfAnyWeight() {
-    started(new SnapshotOptions(3, 1 << 20, 400, 0, 0, 200));
+    started(NodeFixture.LONG_LOG);
     node.state = Bytes.wrap(new byte[5 << 20]);
     node.effects(append(1, 3, 1), apply(1, 3));
     node.effects(append(4, 62, 1), apply(4, 62));

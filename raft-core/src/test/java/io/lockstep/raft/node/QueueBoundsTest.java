@@ -13,6 +13,7 @@ import io.lockstep.raft.Message;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.RaftStatus.RoleName;
+import io.lockstep.testing.RecordCopy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -137,8 +138,10 @@ class QueueBoundsTest {
   }
 
   private static RaftOptions inflightMax(int proposals) {
-    return new RaftOptions(
-        100, 500, 1_000, 1 << 20, 64, 8 << 20, 64 << 20, 8 << 20, proposals, 1_000);
+    return RecordCopy.of(RaftOptions.LAN)
+        .with(RaftOptions::inflightMessagesMax, 64)
+        .with(RaftOptions::requestsInflightMax, proposals)
+        .build();
   }
 
   @Test

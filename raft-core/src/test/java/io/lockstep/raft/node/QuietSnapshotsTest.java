@@ -34,7 +34,14 @@ class QuietSnapshotsTest {
   /** The node has written a state of 5 MiB. Then one entry of this size follows. */
   private void addToLargeState(int bytes) {
     node.raftOptions =
-        RaftOptions.LAN.withSnapshots(new SnapshotOptions(1_000, 8 << 20, 400, 0, 0, 200));
+        RaftOptions.LAN.withSnapshots(
+            new SnapshotOptions(
+                /* entriesMax= */ 1_000,
+                /* entryBytesMax= */ 8 << 20,
+                /* segmentsMax= */ 400,
+                /* tailEntries= */ 0,
+                /* catchUpBytesMax= */ 0,
+                /* retryMillis= */ 200));
     node.start();
     node.state = Bytes.wrap(new byte[5 << 20]);
     add(1, 8 << 20);

@@ -15,6 +15,7 @@ import io.lockstep.raft.journal.MemoryRepairs;
 import io.lockstep.raft.node.ThreadedCluster.History;
 import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.spi.Transport;
+import io.lockstep.testing.RecordCopy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,12 @@ import org.junit.jupiter.api.Test;
 class SingleNodeTest {
   private static final NodeId SELF = new NodeId("n1");
   private static final RaftOptions SMALL_TAIL =
-      new RaftOptions(100, 500, 1_000, 1 << 20, 64, 8 << 20, 2_000, 4_000, 64, 1_000);
+      RecordCopy.of(RaftOptions.LAN)
+          .with(RaftOptions::inflightMessagesMax, 64)
+          .with(RaftOptions::tailBytesMax, 2_000)
+          .with(RaftOptions::applyBytesMax, 4_000)
+          .with(RaftOptions::requestsInflightMax, 64)
+          .build();
 
   private final List<String> fatal = new ArrayList<>();
   private final List<String> acknowledged = new ArrayList<>();

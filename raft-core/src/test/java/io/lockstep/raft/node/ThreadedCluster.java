@@ -22,6 +22,7 @@ import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
 import io.lockstep.raft.spi.StateSnapshot;
 import io.lockstep.raft.spi.Transport;
+import io.lockstep.testing.RecordCopy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -36,8 +37,21 @@ import org.jspecify.annotations.Nullable;
 final class ThreadedCluster {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final RaftOptions OPTIONS =
-      new RaftOptions(30, 150, 300, 1 << 20, 64, 8 << 20, 1 << 16, 8 << 20, 4_096, 1_000)
-          .withSnapshots(new SnapshotOptions(300, 1 << 20, 16, 50, 1 << 12, 20));
+      RecordCopy.of(RaftOptions.LAN)
+          .with(RaftOptions::heartbeatMillis, 30)
+          .with(RaftOptions::electionTimeoutMillisMin, 150)
+          .with(RaftOptions::electionTimeoutMillisMax, 300)
+          .with(RaftOptions::inflightMessagesMax, 64)
+          .with(RaftOptions::tailBytesMax, 1 << 16)
+          .build()
+          .withSnapshots(
+              new SnapshotOptions(
+                  /* entriesMax= */ 300,
+                  /* entryBytesMax= */ 1 << 20,
+                  /* segmentsMax= */ 16,
+                  /* tailEntries= */ 50,
+                  /* catchUpBytesMax= */ 1 << 12,
+                  /* retryMillis= */ 20));
 
   final ConcurrentLinkedQueue<String> fatal = new ConcurrentLinkedQueue<>();
   private final List<NodeId> ids = new ArrayList<>();

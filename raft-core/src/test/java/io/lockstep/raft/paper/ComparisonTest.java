@@ -212,7 +212,14 @@ class ComparisonTest {
 
   @Test
   void aDivergedLeaderSendsNoSnapshot() {
-    SnapshotOptions small = new SnapshotOptions(10, 10_000, 4, 3, 400, 200);
+    SnapshotOptions small =
+        new SnapshotOptions(
+            /* entriesMax= */ 10,
+            /* entryBytesMax= */ 10_000,
+            /* segmentsMax= */ 4,
+            /* tailEntries= */ 3,
+            /* catchUpBytesMax= */ 400,
+            /* retryMillis= */ 200);
     Subject leader = Subject.restored(Subject.OPTIONS.withSnapshots(small), 1, id(1, 20));
     leader.elect();
     leader.matchAll(B);

@@ -20,6 +20,7 @@ import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.core.RaftCore;
+import io.lockstep.testing.RecordCopy;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -72,7 +73,11 @@ class LogTailTest {
   /** 3.5: committed entries are applied in batches, each once. */
   @Test
   void theUnappliedEntriesAreLimited() {
-    RaftOptions options = new RaftOptions(100, 500, 1_000, 200, 4, 4_000, 100_000, 400, 8, 1_000);
+    RaftOptions options =
+        RecordCopy.of(Subject.OPTIONS)
+            .with(RaftOptions::appendBytesMax, 200)
+            .with(RaftOptions::applyBytesMax, 400)
+            .build();
     Subject subject = new Subject(3, options, RaftCore::new);
     subject.start();
     subject.slowDisk();
@@ -162,7 +167,10 @@ class LogTailTest {
   /** A leader that has applied 3 MB of entries, and may keep 64 MiB in memory. */
   private static Subject leaderWithLargeEntries(NodeId... followers) {
     RaftOptions options =
-        new RaftOptions(100, 500, 1_000, 1_000, 4, 4_000, 64 << 20, 4_000, 8, 1_000);
+        RecordCopy.of(Subject.OPTIONS)
+            .with(RaftOptions::tailBytesMax, 64 << 20)
+            .with(RaftOptions::applyBytesMax, 4_000)
+            .build();
     Subject subject = new Subject(3, options, RaftCore::new);
     subject.start();
     subject.elect();

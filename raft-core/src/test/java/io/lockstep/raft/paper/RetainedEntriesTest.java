@@ -20,6 +20,7 @@ import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.core.RaftCore;
+import io.lockstep.testing.RecordCopy;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -31,8 +32,18 @@ class RetainedEntriesTest {
   private static final int SMALL = 50;
   private static final int LARGE = 1_000;
   private static final RaftOptions OPTIONS =
-      new RaftOptions(100, 500, 1_000, 1_000, 4, 4_000, 60, 9_000, 8, 1_000)
-          .withSnapshots(new SnapshotOptions(50, BYTES_KEPT, 4, ENTRIES_KEPT, 1 << 20, 200));
+      RecordCopy.of(Subject.OPTIONS)
+          .with(RaftOptions::tailBytesMax, 60)
+          .with(RaftOptions::applyBytesMax, 9_000)
+          .build()
+          .withSnapshots(
+              new SnapshotOptions(
+                  /* entriesMax= */ 50,
+                  /* entryBytesMax= */ BYTES_KEPT,
+                  /* segmentsMax= */ 4,
+                  /* tailEntries= */ ENTRIES_KEPT,
+                  /* catchUpBytesMax= */ 1 << 20,
+                  /* retryMillis= */ 200));
 
   @Test
   void entriesThatLeftMemoryAreKept() {

@@ -16,7 +16,14 @@ import java.util.List;
 /** Creates followers that keep only a few log entries before their snapshots. */
 final class SmallSnapshots {
   static final RaftOptions OPTIONS =
-      Subject.OPTIONS.withSnapshots(new SnapshotOptions(10, 10_000, 4, 3, 400, 200));
+      Subject.OPTIONS.withSnapshots(
+          new SnapshotOptions(
+              /* entriesMax= */ 10,
+              /* entryBytesMax= */ 10_000,
+              /* segmentsMax= */ 4,
+              /* tailEntries= */ 3,
+              /* catchUpBytesMax= */ 400,
+              /* retryMillis= */ 200));
 
   private SmallSnapshots() {}
 

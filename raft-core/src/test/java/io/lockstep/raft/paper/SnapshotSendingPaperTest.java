@@ -15,6 +15,7 @@ import io.lockstep.raft.Message;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.core.RaftCore;
+import io.lockstep.testing.RecordCopy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -222,8 +223,19 @@ class SnapshotSendingPaperTest {
   @Test
   void aReadOfEntriesThatWereCompactedSinceIsIgnored() {
     RaftOptions tiny =
-        new RaftOptions(100, 500, 1_000, 150, 4, 4_000, 60, 9_000, 8, 1_000)
-            .withSnapshots(new SnapshotOptions(10, 10_000, 4, 0, 0, 200));
+        RecordCopy.of(Subject.OPTIONS)
+            .with(RaftOptions::appendBytesMax, 150)
+            .with(RaftOptions::tailBytesMax, 60)
+            .with(RaftOptions::applyBytesMax, 9_000)
+            .build()
+            .withSnapshots(
+                new SnapshotOptions(
+                    /* entriesMax= */ 10,
+                    /* entryBytesMax= */ 10_000,
+                    /* segmentsMax= */ 4,
+                    /* tailEntries= */ 0,
+                    /* catchUpBytesMax= */ 0,
+                    /* retryMillis= */ 200));
     Subject leader = new Subject(3, tiny, RaftCore::new);
     leader.start();
     leader.elect();

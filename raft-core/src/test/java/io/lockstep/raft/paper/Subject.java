@@ -20,6 +20,7 @@ import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.RaftStatus.RoleName;
 import io.lockstep.raft.SnapshotMeta;
+import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.codec.MembershipCodec;
 import io.lockstep.raft.core.RaftCore;
@@ -44,7 +45,18 @@ public final class Subject {
   static final NodeId E = new NodeId("e");
   static final NodeId F = new NodeId("f");
   static final RaftOptions OPTIONS =
-      new RaftOptions(100, 500, 1_000, 1_000, 4, 4_000, 100_000, 100_000, 8, 1_000);
+      new RaftOptions(
+          /* heartbeatMillis= */ 100,
+          /* electionTimeoutMillisMin= */ 500,
+          /* electionTimeoutMillisMax= */ 1_000,
+          /* appendBytesMax= */ 1_000,
+          /* inflightMessagesMax= */ 4,
+          /* inflightBytesMax= */ 4_000,
+          /* tailBytesMax= */ 100_000,
+          /* applyBytesMax= */ 100_000,
+          /* requestsInflightMax= */ 8,
+          /* idleStampMillis= */ 1_000,
+          SnapshotOptions.DEFAULT);
 
   private static final long MILLI = 1_000_000;
 

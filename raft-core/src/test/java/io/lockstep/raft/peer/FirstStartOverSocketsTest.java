@@ -147,7 +147,16 @@ class FirstStartOverSocketsTest {
     SortedMap<NodeId, Integer> alone = new TreeMap<>();
     alone.put(N1, ports.get(N1));
     PeerOptions.Times patient =
-        new PeerOptions.Times(5_000, 10_000, 5_000, 4, 10, 100, 30, 20_000, 60_000);
+        new PeerOptions.Times(
+            /* connectMillis= */ 5_000,
+            /* handshakeMillis= */ 10_000,
+            /* pingMillis= */ 5_000,
+            /* pingsUnansweredMax= */ 4,
+            /* reconnectMillisMin= */ 10,
+            /* reconnectMillisMax= */ 100,
+            /* probeMillis= */ 30,
+            /* foundingMillis= */ 20_000,
+            /* snapshotStallMillis= */ 60_000);
     TestNode one = new TestNode(vertx, TestNode.options(N1, alone, patient), empty(N1, 9));
     nodes.add(one);
     get(one.transport.listen());
@@ -173,7 +182,16 @@ class FirstStartOverSocketsTest {
     alone.put(N1, ports.get(N1));
     long foundingMillis = Duration.ofDays(1).toMillis();
     PeerOptions.Times endless =
-        new PeerOptions.Times(5_000, 10_000, 5_000, 4, 10, 100, 30, foundingMillis, 60_000);
+        new PeerOptions.Times(
+            /* connectMillis= */ 5_000,
+            /* handshakeMillis= */ 10_000,
+            /* pingMillis= */ 5_000,
+            /* pingsUnansweredMax= */ 4,
+            /* reconnectMillisMin= */ 10,
+            /* reconnectMillisMax= */ 100,
+            /* probeMillis= */ 30,
+            foundingMillis,
+            /* snapshotStallMillis= */ 60_000);
     PeerOptions options = TestNode.options(N1, alone, endless).withoutFoundingWait();
     TestNode one = new TestNode(vertx, options, empty(N1, 9));
     nodes.add(one);

@@ -27,11 +27,29 @@ import org.jspecify.annotations.Nullable;
 final class TestNode implements Receiver, AutoCloseable {
   /** Short timeouts, for tests that wait for them. */
   static final PeerOptions.Times FAST =
-      new PeerOptions.Times(1_000, 800, 250, 4, 10, 100, 30, 30, 600);
+      new PeerOptions.Times(
+          /* connectMillis= */ 1_000,
+          /* handshakeMillis= */ 800,
+          /* pingMillis= */ 250,
+          /* pingsUnansweredMax= */ 4,
+          /* reconnectMillisMin= */ 10,
+          /* reconnectMillisMax= */ 100,
+          /* probeMillis= */ 30,
+          /* foundingMillis= */ 30,
+          /* snapshotStallMillis= */ 600);
 
   /** Long timeouts, which a busy machine does not exceed. */
   static final PeerOptions.Times CALM =
-      new PeerOptions.Times(5_000, 10_000, 5_000, 4, 10, 100, 30, 30, 60_000);
+      new PeerOptions.Times(
+          /* connectMillis= */ 5_000,
+          /* handshakeMillis= */ 10_000,
+          /* pingMillis= */ 5_000,
+          /* pingsUnansweredMax= */ 4,
+          /* reconnectMillisMin= */ 10,
+          /* reconnectMillisMax= */ 100,
+          /* probeMillis= */ 30,
+          /* foundingMillis= */ 30,
+          /* snapshotStallMillis= */ 60_000);
 
   final PeerTransport transport;
   private final int port;

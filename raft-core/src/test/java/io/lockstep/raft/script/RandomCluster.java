@@ -31,8 +31,24 @@ import java.util.stream.IntStream;
 final class RandomCluster {
   private static final long MILLI = 1_000_000;
   private static final RaftOptions OPTIONS =
-      new RaftOptions(20, 100, 200, 400, 4, 1_000, 2_000, 1_500, 40, 300)
-          .withSnapshots(new SnapshotOptions(50, 10_000, 16, 2, 200, 50));
+      new RaftOptions(
+          /* heartbeatMillis= */ 20,
+          /* electionTimeoutMillisMin= */ 100,
+          /* electionTimeoutMillisMax= */ 200,
+          /* appendBytesMax= */ 400,
+          /* inflightMessagesMax= */ 4,
+          /* inflightBytesMax= */ 1_000,
+          /* tailBytesMax= */ 2_000,
+          /* applyBytesMax= */ 1_500,
+          /* requestsInflightMax= */ 40,
+          /* idleStampMillis= */ 300,
+          new SnapshotOptions(
+              /* entriesMax= */ 50,
+              /* entryBytesMax= */ 10_000,
+              /* segmentsMax= */ 16,
+              /* tailEntries= */ 2,
+              /* catchUpBytesMax= */ 200,
+              /* retryMillis= */ 50));
 
   private final Random random;
   private final Random rot;

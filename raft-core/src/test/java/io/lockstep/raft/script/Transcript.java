@@ -12,6 +12,7 @@ import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.RaftStatus.RoleName;
+import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.core.RaftCore;
@@ -65,7 +66,18 @@ final class Transcript {
   private static final long MILLI = 1_000_000;
   private static final int STEPS_MAX = 10_000;
   private static final RaftOptions OPTIONS =
-      new RaftOptions(100, 500, 1_000, 400, 3, 4_000, 100_000, 100_000, 4, 1_000);
+      new RaftOptions(
+          /* heartbeatMillis= */ 100,
+          /* electionTimeoutMillisMin= */ 500,
+          /* electionTimeoutMillisMax= */ 1_000,
+          /* appendBytesMax= */ 400,
+          /* inflightMessagesMax= */ 3,
+          /* inflightBytesMax= */ 4_000,
+          /* tailBytesMax= */ 100_000,
+          /* applyBytesMax= */ 100_000,
+          /* requestsInflightMax= */ 4,
+          /* idleStampMillis= */ 1_000,
+          SnapshotOptions.DEFAULT);
 
   private final TreeMap<String, Host> hosts = new TreeMap<>();
   private final List<Letter> network = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.lockstep.raft.sim;
 
 import io.lockstep.raft.RaftOptions;
+import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.node.NodeOptions;
 import io.lockstep.raft.sim.check.Violation;
 import java.util.EnumSet;
@@ -54,7 +55,18 @@ public record RecordedRun(
     FaultPlan plan = new FaultPlan(faults);
     int appendBytesMax = chance.oneIn(2) ? 1 : 1 << 20;
     RaftOptions options =
-        new RaftOptions(20, 80, 160, appendBytesMax, 8, 1 << 20, 1 << 20, 1 << 20, 64, 1_000);
+        new RaftOptions(
+            /* heartbeatMillis= */ 20,
+            /* electionTimeoutMillisMin= */ 80,
+            /* electionTimeoutMillisMax= */ 160,
+            appendBytesMax,
+            /* inflightMessagesMax= */ 8,
+            /* inflightBytesMax= */ 1 << 20,
+            /* tailBytesMax= */ 1 << 20,
+            /* applyBytesMax= */ 1 << 20,
+            /* requestsInflightMax= */ 64,
+            /* idleStampMillis= */ 1_000,
+            SnapshotOptions.DEFAULT);
     return new RunSettings(
         seed,
         3,

@@ -3,6 +3,7 @@ package io.lockstep.raft.sim;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.node.NodeOptions;
+import io.lockstep.testing.RecordCopy;
 import java.time.Duration;
 import java.util.EnumSet;
 
@@ -76,17 +77,12 @@ public record RunSettings(
     NetworkProfile calm = new NetworkProfile(delay * 1_000, 0, 0, false, 0, true);
     long timeout = chance.between(3, 8) * 100;
     RaftOptions options =
-        new RaftOptions(
-                timeout / 6,
-                timeout,
-                timeout * 9 / 8,
-                1 << 20,
-                64,
-                8 << 20,
-                64 << 20,
-                8 << 20,
-                4_096,
-                1_000)
+        RecordCopy.of(RaftOptions.LAN)
+            .with(RaftOptions::heartbeatMillis, timeout / 6)
+            .with(RaftOptions::electionTimeoutMillisMin, timeout)
+            .with(RaftOptions::electionTimeoutMillisMax, timeout * 9 / 8)
+            .with(RaftOptions::inflightMessagesMax, 64)
+            .build()
             .withSnapshots(snapshots(Chance.of(seed, "snapshots")));
     return new RunSettings(
         seed,
@@ -118,18 +114,10 @@ public record RunSettings(
   }
 
   private static RaftOptions withHalfTheTimeouts(RaftOptions options) {
-    return new RaftOptions(
-        options.heartbeatMillis(),
-        options.electionTimeoutMillisMin() / 2,
-        options.electionTimeoutMillisMax() / 2,
-        options.appendBytesMax(),
-        options.inflightMessagesMax(),
-        options.inflightBytesMax(),
-        options.tailBytesMax(),
-        options.applyBytesMax(),
-        options.requestsInflightMax(),
-        options.idleStampMillis(),
-        options.snapshots());
+    return RecordCopy.of(options)
+        .with(RaftOptions::electionTimeoutMillisMin, options.electionTimeoutMillisMin() / 2)
+        .with(RaftOptions::electionTimeoutMillisMax, options.electionTimeoutMillisMax() / 2)
+        .build();
   }
 
   private static boolean isLeases(long seed) {
@@ -147,10 +135,27 @@ public record RunSettings(
    */
   private static RunSettings storm(long seed, FaultPlan plan) {
     Chance chance = Chance.of(seed, "storm");
-    NetworkProfile calm = new NetworkProfile(1_000_000, 0, 0, false, 0, true);
+    NetworkProfile calm =
+        new NetworkProfile(
+            /* delayNanos= */ 1_000_000,
+            /* lossPermille= */ 0,
+            /* duplicatePermille= */ 0,
+            /* reorder= */ false,
+            /* holdPermille= */ 0,
+            /* refuses= */ true);
     RaftOptions quick =
-        new RaftOptions(20, 80, 160, 1, 1, 1, 4_000, 4_000, 64, 1_000)
-            .withSnapshots(snapshots(Chance.of(seed, "snapshots")));
+        new RaftOptions(
+            /* heartbeatMillis= */ 20,
+            /* electionTimeoutMillisMin= */ 80,
+            /* electionTimeoutMillisMax= */ 160,
+            /* appendBytesMax= */ 1,
+            /* inflightMessagesMax= */ 1,
+            /* inflightBytesMax= */ 1,
+            /* tailBytesMax= */ 4_000,
+            /* applyBytesMax= */ 4_000,
+            /* requestsInflightMax= */ 64,
+            /* idleStampMillis= */ 1_000,
+            snapshots(Chance.of(seed, "snapshots")));
     return new RunSettings(
         seed,
         3,
@@ -173,16 +178,22 @@ public record RunSettings(
         seed,
         nodes,
         FaultPlan.NONE,
-        new NetworkProfile(200_000, 0, 0, false, 0, true),
+        new NetworkProfile(
+            /* delayNanos= */ 200_000,
+            /* lossPermille= */ 0,
+            /* duplicatePermille= */ 0,
+            /* reorder= */ false,
+            /* holdPermille= */ 0,
+            /* refuses= */ true),
         RaftOptions.LAN,
         NodeOptions.DEFAULT,
-        0,
-        1_000_000_000,
-        200_000,
-        5_000,
-        0,
-        1,
-        10_000_000);
+        /* faultNanos= */ 0,
+        /* faultGapNanos= */ 1_000_000_000,
+        /* forceNanos= */ 200_000,
+        /* taskNanos= */ 5_000,
+        /* driftPpmMax= */ 0,
+        /* clients= */ 1,
+        /* clientPauseNanos= */ 10_000_000);
   }
 
   /** Returns these settings with the default limits and timeouts. */
@@ -283,16 +294,17 @@ public record RunSettings(
     long heartbeat = chance.between(20, 150);
     long timeoutMin = heartbeat * chance.between(3, 6);
     return new RaftOptions(
-        heartbeat,
-        timeoutMin,
-        timeoutMin * 2,
-        chance.oneIn(3) ? 1 : (int) chance.between(1, 2_000),
-        chance.oneIn(3) ? 1 : (int) chance.between(1, 8),
-        (int) chance.between(1, 8_000),
-        (int) chance.between(1, 6_000),
-        (int) chance.between(1, 6_000),
-        (int) chance.between(1, 64),
-        1_000);
+        /* heartbeatMillis= */ heartbeat,
+        /* electionTimeoutMillisMin= */ timeoutMin,
+        /* electionTimeoutMillisMax= */ timeoutMin * 2,
+        /* appendBytesMax= */ chance.oneIn(3) ? 1 : (int) chance.between(1, 2_000),
+        /* inflightMessagesMax= */ chance.oneIn(3) ? 1 : (int) chance.between(1, 8),
+        /* inflightBytesMax= */ (int) chance.between(1, 8_000),
+        /* tailBytesMax= */ (int) chance.between(1, 6_000),
+        /* applyBytesMax= */ (int) chance.between(1, 6_000),
+        /* requestsInflightMax= */ (int) chance.between(1, 64),
+        /* idleStampMillis= */ 1_000,
+        SnapshotOptions.DEFAULT);
   }
 
   /** Usually chooses limits with which snapshots are taken, sent and installed all the time. */

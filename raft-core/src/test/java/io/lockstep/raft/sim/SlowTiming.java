@@ -1,6 +1,7 @@
 package io.lockstep.raft.sim;
 
 import io.lockstep.raft.RaftOptions;
+import io.lockstep.testing.RecordCopy;
 import java.time.Duration;
 
 /** Lets a test skip months. A leader's cluster time counts a pause of up to one heartbeat. */
@@ -11,16 +12,10 @@ public final class SlowTiming {
   public static RaftOptions options(Duration pause) {
     long heartbeatMillis = pause.plusMinutes(1).toMillis();
     RaftOptions usual = RaftOptions.LAN;
-    return new RaftOptions(
-        heartbeatMillis,
-        5 * heartbeatMillis,
-        10 * heartbeatMillis,
-        usual.appendBytesMax(),
-        usual.inflightMessagesMax(),
-        usual.inflightBytesMax(),
-        usual.tailBytesMax(),
-        usual.applyBytesMax(),
-        usual.requestsInflightMax(),
-        usual.idleStampMillis());
+    return RecordCopy.of(RaftOptions.LAN)
+        .with(RaftOptions::heartbeatMillis, heartbeatMillis)
+        .with(RaftOptions::electionTimeoutMillisMin, 5 * heartbeatMillis)
+        .with(RaftOptions::electionTimeoutMillisMax, 10 * heartbeatMillis)
+        .build();
   }
 }

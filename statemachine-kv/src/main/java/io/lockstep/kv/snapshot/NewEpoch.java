@@ -17,11 +17,9 @@ import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lease.LeaseTable;
-import io.lockstep.kv.lock.Contention;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.Grants;
-import io.lockstep.kv.lock.IntentTable;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
@@ -151,31 +149,21 @@ public final class NewEpoch {
   private State state() {
     LeaseTable leases = leases();
     LatchOnceTable periods = latchesAndPeriods();
-    return new State(
-        offset.index(),
-        now,
-        before.level(),
-        before.limits(),
-        log(),
-        leases,
-        locks(),
-        TicketIndex.EMPTY,
-        before.requests(),
-        ids(),
-        workers(),
-        periods,
-        before.shards().withoutWorkers(),
-        MemberTable.EMPTY.withRemoved(before.members().removed()),
-        access(leases),
-        backups(),
-        before.tree().inNewEpoch(offset.revision(), committed, now),
-        IntentTable.EMPTY,
-        before
-            .jobs()
-            .restored(
-                lease -> periods.workOf(lease) != null, before.log().clock().wallMillisAt(now)),
-        Contention.NONE,
-        0);
+    long wallMillis = before.log().clock().wallMillisAt(now);
+    StateBuilder after = new StateBuilder(offset.index(), now, before.level());
+    after.limits = before.limits();
+    after.log = log();
+    after.requests = before.requests();
+    after.ids = ids();
+    after.workers = workers();
+    after.latchesAndPeriods = periods;
+    after.shards = before.shards().withoutWorkers();
+    after.members = MemberTable.EMPTY.withRemoved(before.members().removed());
+    after.access = access(leases);
+    after.backups = backups();
+    after.tree = before.tree().inNewEpoch(offset.revision(), committed, now);
+    after.jobs = before.jobs().restored(lease -> periods.workOf(lease) != null, wallMillis);
+    return after.build(leases, locks(), TicketIndex.EMPTY);
   }
 
   private OrderedMap<String, BackupSchedule> backups() {

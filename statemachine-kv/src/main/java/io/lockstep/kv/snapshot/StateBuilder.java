@@ -7,8 +7,11 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.job.JobTable;
 import io.lockstep.kv.key.KeySpace;
+import io.lockstep.kv.lease.LeaseTable;
 import io.lockstep.kv.lock.Contention;
 import io.lockstep.kv.lock.IntentTable;
+import io.lockstep.kv.lock.LockTable;
+import io.lockstep.kv.lock.TicketIndex;
 import io.lockstep.kv.map.MapEntries;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
@@ -21,7 +24,10 @@ import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.watch.EventLog;
 
-/** Builds a state from the parts of a snapshot. Each section sets its own fields. */
+/**
+ * Builds a state from its parts, which are empty at first. Each section of a snapshot sets its own
+ * fields, and {@link NewEpoch} sets those that a restore keeps.
+ */
 final class StateBuilder {
   private final long appliedIndex;
   private final long clusterTimeMillis;
@@ -53,7 +59,7 @@ final class StateBuilder {
     this.level = level;
   }
 
-  /** Builds the state after all parts were read. */
+  /** Builds the state after all sections of a snapshot were read. */
   State build() {
     for (KeyRecord record : log.keys().values()) {
       LeaseId lease = record.meta().lease();
@@ -65,15 +71,20 @@ final class StateBuilder {
     requireLive(latchesAndPeriods.leases());
     requireLive(shards.leases());
     leases.requireSessions(tree);
+    return build(leases.build(), locks.table(), locks.tickets());
+  }
+
+  /** Builds the state with finished tables in place of {@link #leases} and {@link #locks}. */
+  State build(LeaseTable leaseTable, LockTable lockTable, TicketIndex tickets) {
     return new State(
         appliedIndex,
         clusterTimeMillis,
         level,
         limits,
         log,
-        leases.build(),
-        locks.table(),
-        locks.tickets(),
+        leaseTable,
+        lockTable,
+        tickets,
         requests,
         ids,
         workers,
@@ -86,7 +97,7 @@ final class StateBuilder {
         intents,
         jobs,
         contention,
-        0);
+        /* expiryLagMillis= */ 0);
   }
 
   private void requireLive(MapEntries<LeaseId, ?> holders) {

@@ -197,23 +197,23 @@ class RequestCodecTest {
     assertMalformed(
         new Command.SetLimits(
             new Limits(
-                1,
-                1,
-                1,
-                1,
-                5_000,
-                4_000,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
+                /* valueBytesMax= */ 1,
+                /* historyRevisionsMin= */ 1,
+                /* historyMillisMax= */ 1,
+                /* quotaBytes= */ 1,
+                /* leaseTtlMillisMin= */ 5_000,
+                /* leaseTtlMillisMax= */ 4_000,
+                /* keysOnLeaseMax= */ 1,
+                /* keysOfRangeDeleteMax= */ 1,
+                /* waitersOnLockMax= */ 1,
+                /* idleLocksMax= */ 1,
+                /* idleLockMillis= */ 1,
+                /* serverSilenceMillis= */ 1,
+                /* storedAnswersMax= */ 1,
                 defaults.storedAnswerMillisMax(),
-                1,
-                1,
-                1)));
+                /* storedAnswerMillisMin= */ 1,
+                /* storedAnswerBytesMax= */ 1,
+                /* endedLeasesMax= */ 1)));
   }
 
   @Test

@@ -233,7 +233,19 @@ class ResultCodecTest {
                       List.of(
                           WriteOutcome.StepResult.NONE,
                           new WriteOutcome.StepResult(
-                              "/a", new Stat(1, 2, 3, 4, 5, -1, 7, 8, 9, 10, 11)))))),
+                              "/a",
+                              new Stat(
+                                  /* czxid= */ 1,
+                                  /* mzxid= */ 2,
+                                  /* ctime= */ 3,
+                                  /* mtime= */ 4,
+                                  /* version= */ 5,
+                                  /* cversion= */ -1,
+                                  /* aversion= */ 7,
+                                  /* ephemeralOwner= */ 8,
+                                  /* dataLength= */ 9,
+                                  /* numChildren= */ 10,
+                                  /* pzxid= */ 11)))))),
           new NoLeaseToKeep(),
           new NotANumber(),
           new CounterOverflow(Long.MIN_VALUE),

@@ -26,13 +26,40 @@ public record Profile(
     boolean shards,
     boolean tree) {
   /** All commands, with few names, so that commands affect each other. */
-  public static final Profile EVERYTHING = new Profile(12, 4, 3, 25, 5, true, false, false);
+  public static final Profile EVERYTHING =
+      new Profile(
+          /* keys= */ 12,
+          /* locks= */ 4,
+          /* nodes= */ 3,
+          /* keyedPercent= */ 25,
+          /* invalidPercent= */ 5,
+          /* administration= */ true,
+          /* shards= */ false,
+          /* tree= */ false);
 
   /** The requests of clients, with the default limits. */
-  public static final Profile CLIENTS = new Profile(40, 6, 3, 30, 1, false, false, false);
+  public static final Profile CLIENTS =
+      new Profile(
+          /* keys= */ 40,
+          /* locks= */ 6,
+          /* nodes= */ 3,
+          /* keyedPercent= */ 30,
+          /* invalidPercent= */ 1,
+          /* administration= */ false,
+          /* shards= */ false,
+          /* tree= */ false);
 
   /** Mostly locks and leases, with few keys. */
-  public static final Profile LOCKS = new Profile(3, 3, 3, 20, 1, false, false, false);
+  public static final Profile LOCKS =
+      new Profile(
+          /* keys= */ 3,
+          /* locks= */ 3,
+          /* nodes= */ 3,
+          /* keyedPercent= */ 20,
+          /* invalidPercent= */ 1,
+          /* administration= */ false,
+          /* shards= */ false,
+          /* tree= */ false);
 
   /** Returns this profile with shards. Its requests need the fourth level. */
   public Profile withShards() {

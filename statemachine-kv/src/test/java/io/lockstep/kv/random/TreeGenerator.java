@@ -197,16 +197,16 @@ public final class TreeGenerator {
         random.nextInt(20) == 0 ? path + "/" : path,
         Bytes.utf8(random.nextInt(5) == 0 ? "other" : "copy"),
         List.of(new AclEntry(AclEntry.ALL, owner)),
-        0,
+        /* czxid= */ 0,
         random.nextInt(20) == 0 ? Long.MAX_VALUE : 1,
-        0,
-        2,
-        3,
-        4,
-        5,
+        /* pzxid= */ 0,
+        /* ctime= */ 2,
+        /* mtime= */ 3,
+        /* version= */ 4,
+        /* aversion= */ 5,
         random.nextInt(3),
-        6,
-        false);
+        /* childrenCreated= */ 6,
+        /* isAncestor= */ false);
   }
 
   private TreeWrite write() {

@@ -6,6 +6,7 @@ import io.lockstep.raft.sim.RunReport;
 import io.lockstep.raft.sim.RunSettings;
 import io.lockstep.raft.sim.Scenario;
 import io.lockstep.sim.SimulatedSystem;
+import io.lockstep.testing.RecordCopy;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,32 +46,11 @@ final class ZooKeeperScenario implements Scenario {
   private static RunSettings withRoomForBatches(RunSettings run) {
     NodeOptions node = run.nodeOptions();
     NodeOptions larger =
-        new NodeOptions(
-            node.proposalsMax(),
-            Math.max(BATCH_BYTES, node.proposalBytesMax()),
-            node.proposalAgeMillisMax(),
-            node.readsMax(),
-            node.messagesMax(),
-            Math.max(BATCH_BYTES, node.messageBytesMax()),
-            node.logBacklogBytesMax(),
-            node.forceBytesMax(),
-            node.applyEntriesMax(),
-            node.tickMillis(),
-            node.roomRetryMillis());
-    return new RunSettings(
-        run.seed(),
-        run.nodes(),
-        run.plan(),
-        run.network(),
-        run.raftOptions(),
-        larger,
-        run.faultNanos(),
-        run.faultGapNanos(),
-        run.forceNanos(),
-        run.taskNanos(),
-        run.driftPpmMax(),
-        run.clients(),
-        run.clientPauseNanos());
+        RecordCopy.of(node)
+            .with(NodeOptions::proposalBytesMax, Math.max(BATCH_BYTES, node.proposalBytesMax()))
+            .with(NodeOptions::messageBytesMax, Math.max(BATCH_BYTES, node.messageBytesMax()))
+            .build();
+    return RecordCopy.of(run).with(RunSettings::nodeOptions, larger).build();
   }
 
   @Override

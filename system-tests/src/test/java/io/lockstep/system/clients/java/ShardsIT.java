@@ -223,7 +223,17 @@ class ShardsIT {
         List.of(shown.name(), shown.weight(), shown.max(), shown.grace(), shown.leaseId()));
     assertEquals(shard.token(), status.shards().get(shard.number()).token());
     assertEquals(
-        List.of(new ShardGroupInfo(Bytes.of(shard.group()), 3, 1, 2, 0, 0, 0, 1, true)),
+        List.of(
+            new ShardGroupInfo(
+                Bytes.of(shard.group()),
+                /* count= */ 3,
+                /* workerCount= */ 1,
+                /* owned= */ 2,
+                /* moving= */ 0,
+                /* overdue= */ 0,
+                /* reserved= */ 0,
+                /* unowned= */ 1,
+                /* balanced= */ true)),
         ls.admin().shardGroups("shards/op").toList());
     assertEquals("name-in-use", assertThrows(LockstepException.class, group::delete).code());
     worker.stop();

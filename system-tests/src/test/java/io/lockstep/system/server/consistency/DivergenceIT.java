@@ -28,6 +28,7 @@ import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import io.lockstep.testing.LogsError;
+import io.lockstep.testing.RecordCopy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,28 +124,11 @@ class DivergenceIT {
     State wrong =
         new EntryApplier(new SafetyRules()).apply(right, putOfAnotherValue(right)).state();
     State wrongAtOnce =
-        new State(
-            right.appliedIndex(),
-            right.clusterTimeMillis(),
-            wrong.level(),
-            wrong.limits(),
-            wrong.log(),
-            wrong.leases(),
-            wrong.locks(),
-            wrong.tickets(),
-            wrong.requests(),
-            wrong.sequencesAndFences(),
-            wrong.workers(),
-            wrong.latchesAndPeriods(),
-            wrong.shards(),
-            wrong.members(),
-            wrong.access(),
-            wrong.backups(),
-            wrong.tree(),
-            wrong.intents(),
-            wrong.jobs(),
-            wrong.contention(),
-            0);
+        RecordCopy.of(wrong)
+            .with(State::appliedIndex, right.appliedIndex())
+            .with(State::clusterTimeMillis, right.clusterTimeMillis())
+            .with(State::expiryLagMillis, 0)
+            .build();
     files.save(meta, new KvSnapshot(wrongAtOnce));
   }
 
