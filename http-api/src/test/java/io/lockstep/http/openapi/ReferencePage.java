@@ -64,14 +64,15 @@ final class ReferencePage {
 
       - The examples use `H=http://127.0.0.1:8400`. An operation has one if its request needs more \
       than the method and the path.
-      - A key in a path can also be given as `?key_b64=BASE64` on the path without it.
+      - Instead of putting a key into the path, you can leave it out and add `?key_b64=BASE64`.
       - Unless an operation names another cost, a `GET` costs [a read](#get-v1kvkey), and any \
       other method one log entry. A report on locks also takes time to compute.
 
       ## Common parameters and headers
 
-      An operation accepts the usual ones of its method, unless its section has a line \
-      "Common parameters". That line names all that it accepts.
+      Many operations share the following parameters and headers. An operation accepts the usual \
+      ones of its method, unless its section has a line "Common parameters". In that case, it \
+      accepts only the common parameters that the line names.
 
       | Method | Usual parameters |
       | --- | --- |
@@ -88,8 +89,9 @@ final class ReferencePage {
 
       ## Common responses
 
-      An operation has the statuses in its own section, and those of each row that applies to it.
-      "Never" in its section names the exceptions. [Error codes](errors.md) explains each code.
+      An operation can return the statuses in its own section, and those of each row below that \
+      applies to it. If it never returns one of the codes below, its section names that code \
+      after "Never". [Error codes](errors.md) explains each code.
 
       | Operations | Statuses |
       | --- | --- |
