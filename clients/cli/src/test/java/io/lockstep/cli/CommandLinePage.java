@@ -84,10 +84,14 @@ final class CommandLinePage {
 
   String text() {
     paragraph("## Common options");
-    paragraph("All commands have these, except " + withoutCommonOptions() + ".");
+    paragraph("All commands have these options, except " + withoutCommonOptions() + ".");
     list(Help.commonOptions().stream().map(Argument::of).map(Argument::item).toList());
     paragraph("## Shared options");
-    paragraph("Each command names those that it has. In all options, `WHEN` is " + WHEN + ".");
+    paragraph(
+        "Several commands have these options. The section of each command names those that it"
+            + " accepts. In all options, `WHEN` is "
+            + WHEN
+            + ".");
     List<Argument> shared = sharedOptions();
     shared.forEach(option -> places.put(option, SHARED));
     list(shared.stream().map(Argument::item).toList());
@@ -136,7 +140,10 @@ final class CommandLinePage {
     String first = line.startsWith(LOST_GRANT) ? firstWithParagraph.putIfAbsent(line, link) : null;
     return first == null
         ? prose(line)
-        : "Failed renewals, the exit status and the variables are as for " + first + ".";
+        : "If renewals fail, lockstep stops the command. The signals, the exit status and the"
+            + " command's environment variables are as for "
+            + first
+            + ".";
   }
 
   /** Explains the new arguments, and names the place of the others. */

@@ -78,9 +78,10 @@ public final class AuthCommands {
     @Parameters(
         paramLabel = "MODE",
         description =
-            "off allows every request. observe allows them too, but lists those without permission."
-                + " enforce refuses those. trust-loopback refuses them too, except from root or"
-                + " the node's user, without credentials, at a loopback port without TLS.")
+            "off allows every request. observe allows every request too, but lists those that"
+                + " lack a permission. enforce refuses such requests. trust-loopback refuses them"
+                + " too, but allows requests without credentials from root or the node's system"
+                + " user, at a loopback port without TLS.")
     Mode mode = Mode.OFF;
 
     @Override

@@ -25,9 +25,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Collect a ZIP archive for a bug report.",
-      "It has the status, limits, metrics, settings, recent log lines and threads of each member"
-          + " that responds, also without a leader. It has no value, auth token, password or"
-          + " private key, but does have addresses and the names of users, quotas and locks.",
+      "The archive has the status, limits, metrics, settings, recent log lines and threads"
+          + " of each member that responds, even if the cluster has no leader. It has no"
+          + " value of a key, auth token, password or private key, but does have addresses"
+          + " and the names of users, quotas and locks.",
       "The command needs the permissions read and admin on cluster. With --socket, it still needs"
           + " credentials for the other members."
     })

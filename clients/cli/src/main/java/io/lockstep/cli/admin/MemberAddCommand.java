@@ -40,23 +40,27 @@ public final class MemberAddCommand extends AdminCommand {
       names = "--client",
       paramLabel = "HOST:PORT",
       required = true,
-      description = "Its address for clients.")
+      description = "The new member's address for clients.")
   String client = "";
 
   @Option(
       names = "--peer",
       paramLabel = "HOST:PORT",
       required = true,
-      description = "Its address for other members.")
+      description = "The new member's address for other members.")
   String peer = "";
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Its empty data directory. Default: /var/lib/lockstep/ID.")
+      description =
+          "The new member's data directory, which must be empty. Default: /var/lib/lockstep/ID.")
   @Nullable String data;
 
-  @Option(names = "--observer", description = "Keep it from becoming a voter.")
+  @Option(
+      names = "--observer",
+      description =
+          "Add the member as an observer, which has a copy of the data but does not vote.")
   boolean observer;
 
   @Option(

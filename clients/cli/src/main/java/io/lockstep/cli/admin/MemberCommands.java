@@ -75,7 +75,10 @@ public final class MemberCommands {
         "The leadership moves to a voter of that zone when the voter has caught up."
       })
   public static final class LeaderZone extends AdminCommand {
-    @Parameters(paramLabel = "ZONE", arity = "0..1", description = "The --zone of some voters.")
+    @Parameters(
+        paramLabel = "ZONE",
+        arity = "0..1",
+        description = "The zone, as one or more voters give it in their option --zone.")
     @Nullable String zone;
 
     @Option(names = "--none", description = "Remove the preference.")
@@ -105,7 +108,8 @@ public final class MemberCommands {
       description = {
         "Raise the level of the cluster now, after all members run a new version.",
         "You cannot undo this: earlier versions then refuse the cluster's data.",
-        "Otherwise the leader raises the level after a day, unless a node has --hold-level."
+        "The level decides which features and data formats the cluster uses. Without this"
+            + " command, the leader raises it after a day, unless a node has --hold-level."
       })
   public static final class Upgrade extends AdminCommand {
     @Option(

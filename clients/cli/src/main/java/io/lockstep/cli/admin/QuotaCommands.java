@@ -26,7 +26,7 @@ public final class QuotaCommands {
     @Option(
         names = "--prefix",
         paramLabel = "PREFIX",
-        description = "The start of the keys, such as team-a/.")
+        description = "The key prefix that the quota applies to, such as team-a/.")
     @Nullable String prefix;
 
     @Option(names = "--user", paramLabel = "USER", description = "The name of the user.")
@@ -59,61 +59,78 @@ public final class QuotaCommands {
         "  lockstep quota set --user team-a --leases 1000 --requests-per-second 500"
       })
   public static final class Put extends OfSubject {
-    @Option(names = "--keys", paramLabel = "N", description = "Prefix: the number of keys.")
+    @Option(
+        names = "--keys",
+        paramLabel = "N",
+        description = "For a prefix: the maximum number of keys.")
     @Nullable Long keys;
 
     @Option(
         names = "--bytes",
         paramLabel = "SIZE",
-        description = "Prefix: the size of keys and values, such as 64MiB.")
+        description = "For a prefix: the maximum size of keys and values, such as 64MiB.")
     @Nullable String bytes;
 
     @Option(
         names = "--leases",
         paramLabel = "N",
-        description = "User: leases, also those of locks and of keys with a TTL.")
+        description =
+            "For a user: the maximum number of leases, including those of locks and of keys with"
+                + " a TTL.")
     @Nullable Long leases;
 
     @Option(
         names = "--locks",
         paramLabel = "N",
-        description = "User: locks, elections and semaphores, held or waited for.")
+        description =
+            "For a user: how many locks, elections and semaphores it may hold or wait for.")
     @Nullable Long locks;
 
     @Option(
         names = "--stored-answers",
         paramLabel = "N",
-        description = "User: stored answers for retries.")
+        description =
+            "For a user: how many answers the cluster stores for retries of its requests.")
     @Nullable Long storedAnswers;
 
-    @Option(names = "--watches", paramLabel = "N", description = "User: open watches on each node.")
+    @Option(
+        names = "--watches",
+        paramLabel = "N",
+        description = "For a user: the maximum number of open watches on each node.")
     @Nullable Long watches;
 
     @Option(
         names = "--requests-per-second",
         paramLabel = "N",
-        description = "User: requests to each node.")
+        description = "For a user: the maximum number of requests per second to each node.")
     @Nullable Long requestsPerSecond;
 
     @Option(
         names = "--open-requests",
         paramLabel = "N",
-        description = "User: open requests on each node.")
+        description =
+            "For a user: the maximum number of requests without a response yet, on each node.")
     @Nullable Long openRequests;
 
     @Option(
         names = "--object-bytes",
         paramLabel = "SIZE",
-        description = "User: sequences, fences, latches, periods and worker pools.")
+        description =
+            "For a user: the maximum size of its sequences, fences, latches, finished periods,"
+                + " pools of worker ids and groups of shards.")
     @Nullable String objectBytes;
 
     @Option(
         names = "--history-bytes",
         paramLabel = "SIZE",
-        description = "Prefix or user: the history created in ten minutes.")
+        description =
+            "For a prefix or a user: how much its writes may add to the history of changes in ten"
+                + " minutes.")
     @Nullable String historyBytes;
 
-    @Option(names = "--keep-others", description = "Change only the given limits.")
+    @Option(
+        names = "--keep-others",
+        description = "Change only the limits that you give, and keep the others.")
     boolean keepOthers;
 
     @Override
@@ -217,7 +234,7 @@ public final class QuotaCommands {
     @Parameters(
         paramLabel = "PREFIX",
         arity = "0..1",
-        description = "The folder to look into. Default: all keys.")
+        description = "The key prefix whose folders to list. Default: all keys.")
     String prefix = "";
 
     @Mixin final StaleOption consistency = new StaleOption();

@@ -89,12 +89,12 @@ public final class RoleCommands {
         names = "--allow",
         paramLabel = "KIND:VERBS[:NAME]",
         description =
-            "A permission; repeatable. KIND is key, lock, semaphore, election, sequence, worker,"
-                + " fence, latch, once, shard, tree, lease, cluster, backup or user. The KIND app"
-                + " stands for all kinds from key to shard in this list. With write, it also covers"
-                + " leases. VERBS are read, write and admin, separated by commas. A NAME that ends"
-                + " with * is a prefix. For the tree, /app/* covers the znode /app and all below"
-                + " it. Default: all names.")
+            "A permission. You can repeat this option. KIND is key, lock, semaphore, election,"
+                + " sequence, worker, fence, latch, once, shard, tree, lease, cluster, backup or"
+                + " user. The KIND app stands for all kinds from key to shard in this list. With"
+                + " the verb write, app also covers leases. VERBS are read, write and admin,"
+                + " separated by commas. A NAME that ends with * is a prefix. For the tree, /app/*"
+                + " covers the znode /app and all below it. Default: all names.")
     List<String> allowed = new ArrayList<>();
 
     @Option(

@@ -23,12 +23,13 @@ import picocli.CommandLine.Command;
 @Command(
     description = {
       "Show the members, the leader and the problems of the cluster.",
-      "If you may list the groups of shards, it also names up to ten with shards that are"
-          + " unowned, overdue, failing, given back or long reserved.",
+      "If you may list the groups of shards, the command also names up to ten groups with"
+          + " shards that are unowned, overdue, failing, given back or long reserved.",
       "Of the locks that you may read, it names deadlocks, overdue holders, and holders and leaders"
           + " that keep failing.",
-      "The first node that responds gives its view. The exit status is 69 if it knows no leader,"
-          + " and 1 if the endpoints belong to more than one cluster."
+      "The command shows the view of the first node that responds. The exit status is 69 if"
+          + " that node knows no leader, and 1 if the endpoints belong to more than one"
+          + " cluster."
     })
 public final class StatusCommand extends AdminCommand implements PlainArguments.Receiver {
   @Override

@@ -36,7 +36,7 @@ public final class RegisterCommand extends ClusterCommand {
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
   String key = "";
 
-  @Parameters(index = "1", paramLabel = "VALUE", description = "Its value.")
+  @Parameters(index = "1", paramLabel = "VALUE", description = "The value of the key.")
   String value = "";
 
   @Option(

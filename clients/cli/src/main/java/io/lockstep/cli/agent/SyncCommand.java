@@ -20,9 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Keep a file equal to a key, or a folder equal to a prefix.",
-      "An update comes after a second without changes, and at the latest after 5s. It replaces"
-          + " each changed file in one step. The files stay while the cluster is unreachable, and"
-          + " after the command has ended."
+      "The command updates the files when no key has changed for a second, and at the"
+          + " latest 5s after a change. It replaces each changed file in one step. The files"
+          + " stay while the cluster is unreachable, and after the command has ended."
     },
     footer = "Example: lockstep kv sync app/config --to app.conf --exec ./reload")
 public final class SyncCommand extends ClusterCommand {
@@ -39,7 +39,9 @@ public final class SyncCommand extends ClusterCommand {
       description = "The file of the key, or the folder with a file for each key of the prefix.")
   String to = "";
 
-  @Option(names = "--prefix", description = "The name is a prefix, also without a final slash.")
+  @Option(
+      names = "--prefix",
+      description = "Treat the name as a prefix, even without a final slash.")
   boolean prefix;
 
   @Option(
@@ -53,14 +55,15 @@ public final class SyncCommand extends ClusterCommand {
 
   @Option(
       names = "--once",
-      description = "Exit after one update, with the status of the command if that fails.")
+      description = "Exit after one update. If the command of --exec fails, exit with its status.")
   boolean once;
 
   @Option(
       names = "--delete",
       description =
-          "Delete the file if the key is missing, and the last files if the prefix is empty in"
-              + " a restored or recreated cluster. By default they stay, with a warning.")
+          "Delete the file if its key is missing. For a prefix, delete the remaining files if a"
+              + " restored or recreated cluster has no key with the prefix. By default, the files"
+              + " stay in these cases, and the command warns.")
   boolean delete;
 
   @Option(

@@ -63,8 +63,8 @@ public final class BackupCommands {
     @Option(
         names = "--stale",
         description =
-            "Take the state of the first node that responds, also without a"
-                + " leader. It may lack acknowledged writes.")
+            "Save the state of the first node that responds, even if the cluster has no leader."
+                + " That state may lack acknowledged writes.")
     boolean stale;
 
     @Override
@@ -173,15 +173,17 @@ public final class BackupCommands {
         "Check that a backup is complete and unchanged, and describe it.",
         "The command compares checksums and needs no cluster. The file may be compressed with"
             + " gzip.",
-        "With the server's package and one regular file, it also shows the revision, time, level,"
-            + " cluster, counts and largest prefixes. That needs memory for the whole state."
+        "If the server's package is installed and you give one regular file, the command also"
+            + " shows the revision, time, level, cluster, counts and largest prefixes. That"
+            + " needs memory for the whole state."
       })
   public static final class Verify extends BaseCommand {
     @Parameters(
         paramLabel = "FILE",
         arity = "1..*",
         description =
-            "The files, or - for the standard input. Each is checked, also after a failure.")
+            "The files, or - for the standard input. The command checks each file, even if an"
+                + " earlier one has failed.")
     List<Path> files = new ArrayList<>();
 
     @Option(

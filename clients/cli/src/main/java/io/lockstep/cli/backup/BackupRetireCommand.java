@@ -9,7 +9,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Forget a schedule of backups, so that its warning and its alert end.",
-      "Stop its schedulers first, because 'backup run' creates the schedule again. The files stay."
+      "First stop each 'backup run' of this schedule, because it would create the schedule"
+          + " again. The backup files stay."
     })
 public final class BackupRetireCommand extends AdminCommand {
   @Parameters(paramLabel = "NAME", description = "The schedule, such as 'default'.")

@@ -23,9 +23,9 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "lockstep backup run --every DURATION --to DIR [OPTIONS] [-- COMMAND...]",
     description = {
       "Take one backup in each period, even if several machines run this command.",
-      "It verifies the file, runs COMMAND to upload it, and then deletes old backups that"
-          + " it has written. It reports a failure to the cluster, and tries again with the same"
-          + " file. It needs only the permission backup:read.",
+      "The command saves and verifies the file, runs COMMAND to upload it, and then deletes"
+          + " old backups that it has written. It reports a failure to the cluster, and tries"
+          + " again with the same file. It needs only the permission backup:read.",
       "It runs until SIGTERM, SIGINT or SIGHUP, and then exits with 0."
     },
     footer =
@@ -38,8 +38,8 @@ public final class BackupRunCommand extends AdminCommand {
       required = true,
       paramLabel = "DURATION",
       description =
-          "The length of a period: 1s to 366d. Periods count from 1970 on the cluster's clock, so"
-              + " those of 24h begin at midnight UTC.")
+          "The length of a period: 1s to 366d. Periods count from 1970 on the cluster's clock,"
+              + " so periods of 24h begin at midnight UTC.")
   Duration every = Duration.ZERO;
 
   @Option(
@@ -54,18 +54,19 @@ public final class BackupRunCommand extends AdminCommand {
       names = "--keep",
       paramLabel = "RULES",
       description =
-          "The backups that stay (default 12,24h,7d,4w). 7d keeps the newest backup of each of the"
-              + " last 7 days that have one. The units are h, d, w, mo and y. A plain number keeps"
-              + " the last backups, and 'all' deletes none.")
+          "Which backups to keep, as rules separated by commas (default 12,24h,7d,4w). For"
+              + " example, 7d keeps the newest backup of each of the last 7 days that have one."
+              + " The units are h, d, w, mo and y. A plain number keeps that many of the newest"
+              + " backups, and 'all' deletes none.")
   String keep = "12,24h,7d,4w";
 
   @Option(
       names = "--min-free",
       paramLabel = "SIZE",
       description =
-          "The space that a backup must leave on the disk, such as 2GiB or 0 (default: 256MiB plus"
-              + " three times the size of the backup; less on a small disk; 0 outside a container"
-              + " if no node runs on the disk).")
+          "The space that a backup must leave on the disk, such as 2GiB or 0. The default is"
+              + " 256MiB plus three times the size of the backup, or less on a small disk."
+              + " Outside a container, it is 0 if no node runs on the disk.")
   @Nullable String minFree;
 
   @Option(
@@ -85,8 +86,8 @@ public final class BackupRunCommand extends AdminCommand {
       names = "--place",
       paramLabel = "TEXT",
       description =
-          "The place that 'lockstep status' shows, such as the target of COMMAND (default"
-              + " HOST:DIR).")
+          "The text that 'lockstep status' shows as the place of the backup, such as the target"
+              + " of COMMAND (default HOST:DIR).")
   String place = "";
 
   @Option(
@@ -107,8 +108,8 @@ public final class BackupRunCommand extends AdminCommand {
       paramLabel = "COMMAND",
       converter = CallerBytes.Any.class,
       description =
-          "The program and its arguments, after --. {} and the variable LOCKSTEP_BACKUP_FILE are"
-              + " the path of the backup.")
+          "The program and its arguments, after --. lockstep replaces {} with the path of the"
+              + " backup, and also sets the environment variable LOCKSTEP_BACKUP_FILE to it.")
   List<String> words = new ArrayList<>();
 
   @Override

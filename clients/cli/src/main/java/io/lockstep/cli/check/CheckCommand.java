@@ -23,10 +23,11 @@ import picocli.CommandLine.Option;
 @Command(
     description = {
       "Test a running cluster with reads and writes, also while you cause faults.",
-      "It reports whether the history was linearizable, the longest outage, and latencies. It uses"
-          + " a few keys of its own and removes them. Ctrl-C ends it early, with a report. The exit"
-          + " status is 1 if the history is not linearizable, 69 if no write or no read succeeded,"
-          + " and 75 if the checker reached its limit."
+      "The command reports whether the responses were linearizable, as if the cluster were"
+          + " a single copy of the data. It also reports the longest outage and the"
+          + " latencies. It uses a few keys of its own and removes them. Ctrl-C ends it"
+          + " early, with a report. The exit status is 1 if the history is not linearizable,"
+          + " 69 if no write or no read succeeded, and 75 if the checker reached its limit."
     },
     footer = "Example: lockstep check --duration 5m --endpoints n1:8400,n2:8400,n3:8400")
 public final class CheckCommand extends ClusterCommand {

@@ -32,8 +32,8 @@ public final class CommonOptions {
       paramLabel = "FILE",
       order = 900,
       description =
-          "The admin.sock in a node's data directory. It replaces the endpoints"
-              + " and needs no credentials.")
+          "Connect through the file admin.sock in a node's data directory, instead of the"
+              + " endpoints. This needs no credentials.")
   @Nullable Path socket;
 
   @Option(
@@ -41,7 +41,8 @@ public final class CommonOptions {
       paramLabel = "DIR",
       order = 902,
       description =
-          "The folder that 'lockstep certs user' wrote. With an auth token, ca.crt is enough.")
+          "The folder with your certificates, as 'lockstep certs user' writes it. If you use an"
+              + " auth token, the folder needs only ca.crt.")
   @Nullable Path certs;
 
   @Option(
@@ -57,7 +58,7 @@ public final class CommonOptions {
       names = "--timeout",
       paramLabel = "DURATION",
       order = 904,
-      description = "The time for one request with all its retries. Default: 10s.")
+      description = "The time limit for one request, including all its retries. Default: 10s.")
   @Nullable Duration timeout;
 
   @Option(

@@ -11,10 +11,10 @@ import picocli.CommandLine.Option;
 public final class Confirmation {
   @Option(
       names = {"-y", "--yes"},
-      description = "Do not ask.")
+      description = "Do not ask for confirmation.")
   boolean yes;
 
-  @Option(names = "--dry-run", description = "Only show the difference.")
+  @Option(names = "--dry-run", description = "Only show what would change, and change nothing.")
   public boolean dryRun;
 
   /** Throws a usage error if the command would have to ask in the middle of JSON. */

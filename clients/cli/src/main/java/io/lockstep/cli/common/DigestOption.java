@@ -21,7 +21,9 @@ public final class DigestOption {
   @Option(
       names = NAME,
       paramLabel = "FILE",
-      description = "Digest credentials: up to 8 lines with user:password.")
+      description =
+          "A file with logins for ZooKeeper's digest ACLs: up to 8 lines of the form"
+              + " user:password.")
   @Nullable Path file;
 
   /** Each is {@code user:password}. No message quotes them. */

@@ -23,7 +23,9 @@ final class EtcdOptions {
   @Option(
       names = "--etcd-cacert",
       paramLabel = "FILE",
-      description = "The authority that signed etcd's certificate. Default: those of Java.")
+      description =
+          "The authority that signed etcd's certificate. Default: the authorities that Java"
+              + " trusts.")
   @Nullable Path authority;
 
   @Option(

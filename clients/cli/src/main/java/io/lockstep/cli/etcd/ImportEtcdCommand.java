@@ -49,8 +49,8 @@ public final class ImportEtcdCommand extends ClusterCommand {
   @Option(
       names = "--force",
       description =
-          "Copy from an etcd with a password or a client certificate even if Lockstep is open to"
-              + " the network.")
+          "Copy from an etcd that needs a password or a client certificate, even if other"
+              + " machines can read Lockstep's keys without a role of their own.")
   boolean force;
 
   @Override

@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
     description = {
       "Discard old history now, to free its space.",
       "Reads, watches and reverts cannot go back to the discarded revisions. The newest"
-          + " history_revisions_min revisions stay. The cluster also compacts by itself."
+          + " revisions stay, as many as the limit history_revisions_min says. The cluster"
+          + " also compacts by itself."
     },
     footer = "Example: lockstep compact --before 1h")
 public final class CompactCommand extends AdminCommand {

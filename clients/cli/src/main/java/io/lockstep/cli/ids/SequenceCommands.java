@@ -34,7 +34,10 @@ public final class SequenceCommands {
     @Parameters(paramLabel = "NAME", description = NAME)
     String name = "";
 
-    @Option(names = "--next", paramLabel = "ID", description = "No later id is below this one.")
+    @Option(
+        names = "--next",
+        paramLabel = "ID",
+        description = "From now on, the sequence returns no id below this one.")
     @Nullable Long next;
 
     @Option(
@@ -48,10 +51,11 @@ public final class SequenceCommands {
     @Option(
         names = "--force",
         description =
-            "Also lower the sequence to --next. After a restore, a sequence skips far ahead, or"
-                + " waits if that would pass its maximum; this option undoes both. The sequence"
-                + " goes no lower than its position in the backup. Stop its clients first, and give"
-                + " an id above all that are in use, or ids will repeat.")
+            "Let --next also lower the sequence. After a restore, a sequence skips far ahead, or"
+                + " returns no ids if that would exceed its maximum. Use this option to undo the"
+                + " skip or to let the sequence continue. It then goes no lower than its position"
+                + " in the backup. Stop its clients first, and give an id above all that are in"
+                + " use, or ids will repeat.")
     boolean force;
 
     @Override
@@ -100,8 +104,8 @@ public final class SequenceCommands {
   @Command(
       description = {
         "Show a sequence without taking an id.",
-        "All returned ids are less than RESERVED BELOW. The leader may hold up to 1000 unused ids"
-            + " below it."
+        "All ids that the sequence has returned are less than the number in RESERVED BELOW."
+            + " The leader may still hold up to 1000 unused ids below that number."
       })
   public static final class Get extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = NAME)

@@ -35,9 +35,9 @@ public final class JobCommands {
   /** {@code jobs}. */
   @Command(
       description = {
-        "List the jobs with their state, last success, and present or last run.",
-        "The jobs are each name of 'lockstep once', each lock of ShedLock, and each lock with"
-            + " --job, --every or --cron.",
+        "List the jobs with their state, last success, and present or last job run.",
+        "Each name that 'lockstep once' uses is a job. So is each lock of ShedLock, and each"
+            + " lock that was taken with --job, --every or --cron.",
         "If a job has a schedule, further columns show the next due time and the newest missed"
             + " one, with the number of other recent misses.",
         "A terminal gets the jobs with problems first, and only the columns that fit. A pipe gets"
@@ -115,7 +115,8 @@ public final class JobCommands {
   @Command(
       description = {
         "List the last 50 runs of a job, the newest first, and its missed due times.",
-        "A manual run has held the job's lock without --job, --every or --cron."
+        "A job run is one execution of the job. It counts as manual if it held the job's lock"
+            + " without --job, --every or --cron."
       })
   public static final class Show extends OfJob {
     @Mixin final StaleOption consistency = new StaleOption();
@@ -135,7 +136,8 @@ public final class JobCommands {
   }
 
   /** {@code jobs forget}. */
-  @Command(description = "Remove a retired job from the list and the alerts, until its next start.")
+  @Command(
+      description = "Remove a retired job from the list and the alerts, until it starts again.")
   public static final class Forget extends OfJob {
     @Override
     protected int run() {
@@ -146,7 +148,7 @@ public final class JobCommands {
 
   /** {@code jobs pause}. */
   @Command(
-      description = "Silence the reports and alerts of a job. Its runs still start.",
+      description = "Silence the reports and alerts of a job. The job itself still runs.",
       footer = "Example: lockstep jobs pause report --for 3d")
   public static final class Pause extends OfJob {
     @Option(
@@ -199,7 +201,7 @@ public final class JobCommands {
   @Command(
       customSynopsis = "lockstep jobs reopen NAME (--period TEXT | --due TIME) [OPTIONS]",
       description =
-          "Let the job of 'lockstep once' run again in a finished period. It starts nothing.",
+          "Let the job of 'lockstep once' run again in a finished period, at its next start.",
       footer = "Example: lockstep jobs reopen report --due 2027-03-01T03:00")
   public static final class Reopen extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the job.")

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Add to a counter, and print the sum.",
-      "If the sum is outside --min and --max, the counter stays and the exit status is 1."
+      "If the sum would be below --min or above --max, the counter does not change, and the"
+          + " exit status is 1."
     },
     footer = "Example, a rate limit: lockstep kv add rate/ann 1 --max 100 --ttl 1m")
 public final class AddCommand extends ClusterCommand {

@@ -38,7 +38,8 @@ public final class DeleteCommand extends ClusterCommand {
   @Option(
       names = "--if-revision",
       paramLabel = "REVISION",
-      description = "Delete the key only if it has this mod_revision.")
+      description =
+          "Delete the key only if it was last changed at this revision (its mod_revision).")
   @Nullable Long ifRevision;
 
   @Option(

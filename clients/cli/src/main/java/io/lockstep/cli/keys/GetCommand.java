@@ -13,9 +13,10 @@ import picocli.CommandLine.Mixin;
 @Command(
     description = {
       "Print the value of a key.",
-      "A file or pipe gets the exact bytes, without a line break after them. A terminal gets"
-          + " control characters as escapes, and a value that is not UTF-8 in hexadecimal, and then"
-          + " the time and author. With -o json the result also has the revisions and the lease."
+      "A file or pipe gets the exact bytes, without a line break after them. On a terminal,"
+          + " control characters appear as escapes, a value that is not UTF-8 appears in"
+          + " hexadecimal, and the time and author follow the value. With -o json the result"
+          + " also has the revisions and the lease."
     })
 public final class GetCommand extends ClusterCommand implements PlainArguments.Receiver {
   @Mixin final KeyArgument key = new KeyArgument();

@@ -17,9 +17,9 @@ final class GuardOptions {
       paramLabel = "NAME:TOKEN",
       converter = Converter.class,
       description =
-          "Write only if this lock is held under this fencing token. Inside 'lockstep lock', give"
-              + " \"$LOCKSTEP_LOCK_NAME:$LOCKSTEP_LOCK_TOKEN\". The exit status is 76 if it is"
-              + " not.")
+          "Write only if this lock is held under this fencing token. Inside 'lockstep lock',"
+              + " give \"$LOCKSTEP_LOCK_NAME:$LOCKSTEP_LOCK_TOKEN\". If the lock is not held"
+              + " under it, the exit status is 76.")
   List<NamedToken> locks = new ArrayList<>();
 
   @Option(

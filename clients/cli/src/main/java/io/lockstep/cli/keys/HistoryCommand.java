@@ -18,9 +18,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     description = {
       "List the changes of a key with their times and authors, the newest first.",
-      "If the key is older than the history, the table ends with the last put before the history"
-          + " begins. It shows the part of each value that differs, and -o json has the whole"
-          + " values."
+      "If the key is older than the cluster's history, the table ends with the last put"
+          + " before the history begins. The table shows only the part of each value that"
+          + " differs, and -o json has the whole values."
     })
 public final class HistoryCommand extends ChangeListCommand {
   @Mixin final KeyArgument key = new KeyArgument();

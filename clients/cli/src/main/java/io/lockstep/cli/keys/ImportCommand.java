@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code lockstep kv import}. */
 @Command(
     description = {
-      "Write the keys of a file.",
+      "Write the keys of a file into the cluster.",
       "The command reads the JSON of 'lockstep kv export', 'consul kv export' and 'etcdctl get -w"
           + " json'. It replaces existing keys and deletes none. It checks the whole file and your"
           + " permissions before the first write. Each transaction writes up to 256 keys or 1 MiB,"

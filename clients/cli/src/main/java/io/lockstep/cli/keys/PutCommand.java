@@ -63,7 +63,9 @@ public final class PutCommand extends ClusterCommand implements PlainArguments.R
   @Option(
       names = "--if-revision",
       paramLabel = "REVISION",
-      description = "Write only if the key has this mod_revision; 0: only if it does not exist.")
+      description =
+          "Write only if the key was last changed at this revision (its mod_revision). With 0,"
+              + " write only if the key does not exist.")
   @Nullable Long ifRevision;
 
   @Mixin final GuardOptions guards = new GuardOptions();

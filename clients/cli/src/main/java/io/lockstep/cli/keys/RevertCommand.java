@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Return the keys with a prefix to an earlier state.",
-      "The command shows the difference, asks, and makes all changes at one new revision. It"
-          + " changes nothing if a key with the prefix has changed meanwhile. It skips the keys"
-          + " whose earlier lease has ended."
+      "The command shows the difference, asks for confirmation, and makes all changes at"
+          + " one new revision. It changes nothing if a key with the prefix has changed since"
+          + " it showed the difference. It skips the keys whose earlier lease has ended."
     },
     footer = "Example: lockstep kv revert app/ --to 15m")
 public final class RevertCommand extends RevertingCommand {
@@ -38,8 +38,8 @@ public final class RevertCommand extends RevertingCommand {
       names = "--from-backup",
       paramLabel = "FILE",
       description =
-          "Return to the state in this backup. It needs the server's package. More than 256 keys or"
-              + " 1 MiB take several revisions.")
+          "Return to the state in this backup. This needs the server's package on this machine."
+              + " If more than 256 keys or 1 MiB change, the changes take several revisions.")
   @Nullable Path backup;
 
   @Option(names = "--all", description = "Allow the empty prefix, which covers every key.")

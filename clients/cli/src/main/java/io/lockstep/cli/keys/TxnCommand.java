@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Run a transaction.",
-      "The file has the JSON of POST /v1/txn. The exit status is 1 if a condition does not hold,"
-          + " also if the steps of \"else\" ran. If a long response gets lost, the transaction is"
-          + " still applied once, but the results of its steps are missing. If the command then"
-          + " cannot tell which branch has run, the exit status is 74."
+      "The file has the JSON of POST /v1/txn. The exit status is 1 if a condition does not"
+          + " hold, even if the steps of \"else\" ran. If a long response gets lost, the"
+          + " transaction is still applied once, but the results of its steps are missing. If"
+          + " the command then cannot tell which branch has run, the exit status is 74."
     },
     footer = "Example: echo '{\"then\":[{\"add\":\"visits\",\"delta\":1}]}' | lockstep txn -")
 public final class TxnCommand extends ClusterCommand {

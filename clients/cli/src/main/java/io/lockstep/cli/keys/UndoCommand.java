@@ -11,11 +11,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Undo the changes of one revision.",
-      "The command shows the difference, asks, and changes all keys of the revision at one new"
-          + " revision. It changes nothing if one of them is no longer as the revision left it. It"
-          + " skips the keys whose earlier lease has ended.",
-      "More than 10,000 keys or 16 MiB take several steps, each with its own revision. Such an undo"
-          + " skips the keys that have changed since. If it is interrupted, run it again."
+      "The command shows the difference, asks for confirmation, and restores all keys that"
+          + " the revision changed, at one new revision. It changes nothing if one of these"
+          + " keys is no longer as the revision left it. It skips the keys whose earlier"
+          + " lease has ended.",
+      "An undo of more than 10,000 keys or 16 MiB takes several steps, each with its own"
+          + " revision. An undo in steps skips the keys that have changed since the revision."
+          + " If it is interrupted, run it again."
     },
     footer = "Example: lockstep kv undo 41")
 public final class UndoCommand extends RevertingCommand {

@@ -23,11 +23,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Print each change of a key or another object, or run a command for it.",
-      "A line has the revision, the time, the author, the event, the name and the value. With -o"
-          + " json each line is one event with its exact value. If a node fails, the watch"
-          + " continues on another one. If the cluster no longer has the next changes, the event"
-          + " 'reset' comes, and then the whole state. With --initial and -o json, a line of the"
-          + " type 'synced' ends each state. To keep a file equal to a key, use 'lockstep kv sync'."
+      "A line has the revision, the time, the author, the event, the name and the value."
+          + " With -o json each line is one event with its exact value. If a node fails, the"
+          + " watch continues on another one. If the cluster no longer has the next changes,"
+          + " the watch prints the event 'reset', and then the whole present state. With"
+          + " --initial and -o json, a line of the type 'synced' ends each state. To keep a"
+          + " file equal to a key, use 'lockstep kv sync'."
     },
     footer = "Example: lockstep watch deploy/version --exec 'logger -t deploy'")
 public final class WatchCommand extends ClusterCommand {
@@ -66,8 +67,8 @@ public final class WatchCommand extends ClusterCommand {
       paramLabel = "REVISION",
       converter = RevisionConverter.class,
       description =
-          "Begin with the changes of this revision. If it lies beyond the cluster's next revision,"
-              + " a reset and the present state come instead.")
+          "Begin with the changes of this revision. If it lies beyond the cluster's next"
+              + " revision, the watch begins with a reset and the present state instead.")
   @Nullable Long from;
 
   @Option(names = "--previous", description = "Also print the previous value of a key.")
@@ -92,9 +93,10 @@ public final class WatchCommand extends ClusterCommand {
   @Option(
       names = "--all-events",
       description =
-          "Run the command of one key also for 'delete', 'expire' and 'reset'. These events have no"
-              + " value, so its input is empty. By default the watch skips them, and does not count"
-              + " them. The command of a prefix or of another kind gets all events.")
+          "When you watch one key, also run the command of --exec for the events 'delete',"
+              + " 'expire' and 'reset'. These events have no value, so the command's input is"
+              + " empty. By default, the watch skips them, and does not count them. With a prefix"
+              + " or another kind, the command always gets all events.")
   boolean allEvents;
 
   @Override

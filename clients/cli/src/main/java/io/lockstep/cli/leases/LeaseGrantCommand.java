@@ -21,7 +21,10 @@ public final class LeaseGrantCommand extends ClusterCommand {
       description = "The time after which the lease ends without a renewal (default: 15s).")
   @Nullable Duration ttl;
 
-  @Option(names = "--label", paramLabel = "NAME=VALUE", description = "A label; repeatable.")
+  @Option(
+      names = "--label",
+      paramLabel = "NAME=VALUE",
+      description = "A label for the lease. You can repeat this option.")
   @Nullable Map<String, String> labels;
 
   @Override

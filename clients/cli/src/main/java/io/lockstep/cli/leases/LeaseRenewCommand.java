@@ -24,8 +24,8 @@ public final class LeaseRenewCommand extends ClusterCommand {
   @Option(
       names = "--keep-alive",
       description =
-          "Continue to renew the lease until you stop this command, also through an outage. The"
-              + " exit status is 76 when the cluster says that the lease has ended.")
+          "Continue to renew the lease until you stop this command, and keep trying during an"
+              + " outage. The exit status is 76 when the cluster says that the lease has ended.")
   boolean keepAlive;
 
   @Override

@@ -29,7 +29,9 @@ public abstract class GrantHistoryCommand extends ChangeListCommand {
   @Option(
       names = "--until",
       paramLabel = "WHEN",
-      description = "End the period at this point, in the same forms (default: now).")
+      description =
+          "Ignore what happened after this point, which has the same forms as --since (default:"
+              + " now).")
   @Nullable String until;
 
   @Mixin final StaleOption consistency = new StaleOption();

@@ -30,7 +30,9 @@ public final class LocksTopCommand extends ClusterCommand {
   @Option(
       names = "--until",
       paramLabel = "WHEN",
-      description = "End the period at this point, in the same forms (default: now).")
+      description =
+          "Ignore what happened after this point, which has the same forms as --since (default:"
+              + " now).")
   @Nullable String until;
 
   @Option(

@@ -51,9 +51,9 @@ public abstract class ReleaseCommand extends AdminCommand {
   @Command(
       description = {
         "Take a lock from its holders.",
-        "The next waiter gets the lock at once. A former holder continues its work until its next"
-            + " renewal fails, so both can work at once. Only a check of the fencing token protects"
-            + " the data then."
+        "The next waiter gets the lock at once. The former holder continues its work until"
+            + " its next renewal fails, so it can overlap with the new holder. Only a check of"
+            + " the fencing token protects the data then."
       },
       footer = "Example: lockstep locks release backup --force --token 47 --reason 'db1 hangs'")
   public static final class OfLock extends ReleaseCommand {

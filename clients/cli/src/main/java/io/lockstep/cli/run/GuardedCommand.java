@@ -19,7 +19,10 @@ abstract class GuardedCommand extends ClusterCommand {
 
   private static final Duration TTL_MAX = Duration.ofHours(24);
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "The name that all hosts use.")
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      description = "The name of the lock or other object. Use the same name on all hosts.")
   String name = "";
 
   @Parameters(

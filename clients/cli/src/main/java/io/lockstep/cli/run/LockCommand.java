@@ -32,15 +32,17 @@ public final class LockCommand extends RunCommand<Grant> {
 
   @Option(
       names = "--job",
-      description = "Let 'lockstep jobs' list the runs under this lock. --cron does that too.")
+      description =
+          "Track the lock as a job, so that 'lockstep jobs' lists each job run. --cron implies"
+              + " this option.")
   boolean job;
 
   @Option(
       names = "--every",
       paramLabel = "DURATION",
       description =
-          "As --job. Also report the job as late if it does not succeed in a whole period of this"
-              + " length.")
+          "Like --job, but also report the job as late if it does not succeed in a whole period"
+              + " of this length.")
   @Nullable Duration every;
 
   @Mixin final ScheduleOptions scheduleOptions = new ScheduleOptions();

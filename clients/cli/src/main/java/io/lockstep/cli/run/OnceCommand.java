@@ -19,10 +19,11 @@ import picocli.CommandLine.Option;
         "lockstep once NAME (--cron EXPR | --every DURATION | --period TEXT) [OPTIONS] --"
             + " COMMAND...",
     description = {
-      "Run a command on one host, until it has succeeded once in a period.",
+      "Run a command on one host, unless it has already succeeded in the present period.",
       "With --cron, the period is the latest due time on the cluster's clock.",
-      "The command does not start while the run of an earlier period is still going. Only a run"
-          + " with --period or with an earlier --due can overlap with other runs.",
+      "The command does not start while the job run of an earlier period is still going."
+          + " Only a job run with --period or with an earlier --due can overlap with other"
+          + " job runs.",
       "The period is completed only if the command exits with 0 and lockstep has received no"
           + " signal. In a completed period the command does not run, and the exit status is 0.",
       RunCommand.STOPPING,
@@ -40,9 +41,9 @@ public final class OnceCommand extends RunCommand<Claim> {
       names = "--every",
       paramLabel = "DURATION",
       description =
-          "The length of a period. Periods count from 1970 on the cluster's clock, so those"
-              + " of 24h begin at midnight UTC. With --period, it only states how often the job"
-              + " is due.")
+          "The length of a period. Periods count from 1970 on the cluster's clock, so periods"
+              + " of 24h begin at midnight UTC. With --period, this option only states how often"
+              + " the job is due.")
   @Nullable Duration every;
 
   @Option(

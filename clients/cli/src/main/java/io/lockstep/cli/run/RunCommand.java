@@ -34,7 +34,9 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
   @Option(
       names = {"-E", "--conflict-exit-code"},
       paramLabel = "STATUS",
-      description = "The exit status if others hold the grant (default 75).")
+      description =
+          "The exit status if the command cannot start because others hold the lock or other"
+              + " grant (default 75).")
   int conflictStatus = ExitStatus.BUSY;
 
   /** Names the grant in messages: {@code the lock 'backup'}. */

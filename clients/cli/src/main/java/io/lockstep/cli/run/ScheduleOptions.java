@@ -12,15 +12,17 @@ import picocli.CommandLine.Option;
 /** The options that give a job its schedule. */
 final class ScheduleOptions {
   static final String VARIABLE =
-      "With --cron, LOCKSTEP_DUE has the due time, such as 2027-03-29T03:00:00+02:00. A job"
-          + " without --cron gets no due time from an enclosing job.";
+      "With --cron, the environment variable LOCKSTEP_DUE has the due time, such as"
+          + " 2027-03-29T03:00:00+02:00. Without --cron, the command does not inherit that"
+          + " variable from a job that started it.";
 
   @Option(
       names = "--cron",
       paramLabel = "EXPR",
       description =
-          "The times at which the job is due: five fields as in a crontab, Spring's six, or a name"
-              + " such as @daily. Lockstep starts nothing itself.")
+          "The times at which the job is due: five fields as in a crontab, Spring's six, or a"
+              + " name such as @daily. Lockstep does not start the job, so you still need a"
+              + " scheduler such as cron.")
   @Nullable String cron;
 
   @Option(
@@ -33,16 +35,16 @@ final class ScheduleOptions {
       names = "--grace",
       paramLabel = "DURATION",
       description =
-          "The job is late if no run begins within this time after a due time: 1s to 7d (default"
-              + " 10m).")
+          "The job counts as late if no job run begins within this time after a due time: 1s to"
+              + " 7d (default 10m).")
   @Nullable Duration grace;
 
   @Option(
       names = "--due",
       paramLabel = "TIME",
       description =
-          "Catch up on an earlier due time, such as 2027-03-01T03:00. Without an offset, the time"
-              + " is in the zone of --zone.")
+          "Run the job now for an earlier due time that it has missed, such as"
+              + " 2027-03-01T03:00. Without an offset, the time is in the zone of --zone.")
   @Nullable String due;
 
   /** Checks the options. Returns null without {@code --cron}. */

@@ -18,7 +18,8 @@ public final class SemaphoreCommand extends RunCommand<Grant> {
       names = "--limit",
       required = true,
       paramLabel = "N",
-      description = "The number of permits of the semaphore. All holders must give the same.")
+      description =
+          "The number of permits of the semaphore. All holders must give the same number.")
   int limit;
 
   @Option(

@@ -16,14 +16,17 @@ import picocli.CommandLine.Option;
     customSynopsis = "lockstep shard NAME [--count N] [OPTIONS] -- COMMAND...",
     description = {
       "Join a group of workers, and run a command for each shard that this worker owns.",
-      "Each command gets LOCKSTEP_SHARD (from 0), LOCKSTEP_SHARD_COUNT (at its start),"
-          + " LOCKSTEP_LOCK_NAME (such as orders/7) and LOCKSTEP_LOCK_TOKEN, and no standard input."
-          + " A command that exits starts again after 0.1 to 10 seconds. The statuses 126 and 127"
-          + " mean that it cannot be started, and end the worker if no other command runs.",
-      "If a command fails three times in a row, each time within 30 seconds, and for the time of"
-          + " --give-back-after, the worker gives its shard back with the exit status. The shard"
-          + " then moves if another worker can take it. An exit with status 0 does not count as a"
-          + " failure.",
+      "Each command gets the environment variables LOCKSTEP_SHARD (the shard's number, from"
+          + " 0), LOCKSTEP_SHARD_COUNT (the count when the command started),"
+          + " LOCKSTEP_LOCK_NAME (such as orders/7) and LOCKSTEP_LOCK_TOKEN (the fencing"
+          + " token). It gets no standard input. A command that exits starts again after 0.1"
+          + " to 10 seconds. The exit statuses 126 and 127 mean that the command cannot be"
+          + " started. They end the worker if it runs no other command.",
+      "If a command keeps failing, the worker gives its shard back to the group, and"
+          + " reports the exit status. The shard then moves if another worker can take it."
+          + " That happens after three failures in a row, each within 30 seconds, once the"
+          + " failures have lasted for --give-back-after. An exit with status 0 does not"
+          + " count as a failure.",
       "When a shard must move, its command and all children get SIGTERM, and the shard moves"
           + " after they have ended. If renewals fail, all commands get SIGTERM when a quarter of"
           + " the ttl is left, and SIGKILL half a second before its end. The worker continues when"
@@ -69,16 +72,16 @@ public final class ShardCommand extends GuardedCommand {
       names = "--grace",
       paramLabel = "DURATION",
       description =
-          "How long the shards stay reserved for a restart of this worker: up to 1h (default 0s)."
-              + " It needs --worker.")
+          "How long the shards stay reserved for a restart of this worker: up to 1h (default"
+              + " 0s). This option needs --worker.")
   Duration grace = Duration.ZERO;
 
   @Option(
       names = "--initial-delay",
       paramLabel = "DURATION",
       description =
-          "How long a group without workers waits for more of them, so that the first does not"
-              + " take all shards: up to 10m (default 0s).")
+          "How long an empty group waits for more workers after the first has joined, so that"
+              + " the first does not take all shards: up to 10m (default 0s).")
   Duration initialDelay = Duration.ZERO;
 
   @Option(

@@ -90,9 +90,9 @@ public final class ShardCommands {
   @Command(
       description = {
         "Change the number of shards of a group.",
-        "All tasks stop, and start again with the new count when the last one has stopped."
-            + " 'lockstep shards GROUP' shows which workers delay that. New workers give the new"
-            + " count or none."
+        "The workers stop their tasks for all shards. When the last task has stopped, they"
+            + " start again with the new count. 'lockstep shards GROUP' shows which workers"
+            + " delay that. Workers that join later must give the new count, or none."
       },
       footer = "Example: lockstep shards resize orders 128")
   public static final class Resize extends OfGroup {
@@ -102,9 +102,9 @@ public final class ShardCommands {
     @Option(
         names = "--keep-tasks",
         description =
-            "Stop only the tasks whose shards end or move. The others keep their"
-                + " LOCKSTEP_SHARD_COUNT, so use it only for work that does not depend on the"
-                + " count.")
+            "Stop only the tasks whose shards end or move. The other tasks keep their old"
+                + " LOCKSTEP_SHARD_COUNT, so use this option only for work that does not depend on"
+                + " the count.")
     boolean keepsTasks;
 
     @Override
@@ -120,8 +120,9 @@ public final class ShardCommands {
   @Command(
       description = {
         "Remove a worker from a group.",
-        "Its shards move when it releases them, or else when its lease ends, which it can no longer"
-            + " extend. The reserved shards of a worker that is away move at once."
+        "The worker can no longer renew its lease. Its shards move when it releases them, or"
+            + " else when the lease ends. If the worker is already away, the shards that are"
+            + " reserved for its restart move at once."
       },
       footer = "Example: lockstep shards remove orders host3")
   public static final class Remove extends OfGroup {

@@ -24,9 +24,10 @@ import picocli.CommandLine.Parameters;
       "Ask workers to hand their shards over, for example before they stop.",
       "Until its lease ends, a draining worker gets or keeps a shard only if no other worker can"
           + " take it.",
-      "With --wait the command serves as a pod's preStop hook. It waits, also during an outage,"
-          + " until the workers own nothing or are gone. It exits with 75 if they still own shards"
-          + " after that time, and they keep draining."
+      "With --wait, the command waits until the workers own no shards or are gone, even"
+          + " during an outage. So you can use it as a pod's preStop hook. If the workers"
+          + " still own shards when the time of --wait has passed, it exits with 75, and they"
+          + " keep draining."
     },
     footer = "Example: lockstep shards drain orders host3 --wait 25s")
 public final class ShardDrainCommand extends ShardCommands.OfGroup {
@@ -46,7 +47,9 @@ public final class ShardDrainCommand extends ShardCommands.OfGroup {
       description = "Wait until the shards have moved: at most this long, or without a limit.")
   @Nullable Duration wait;
 
-  @Option(names = "--cancel", description = "Let the workers take their share again.")
+  @Option(
+      names = "--cancel",
+      description = "End the draining, so that the workers get their share of the shards again.")
   boolean cancel;
 
   private final Set<String> reported = new HashSet<>();

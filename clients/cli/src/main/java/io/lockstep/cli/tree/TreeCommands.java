@@ -68,7 +68,7 @@ public final class TreeCommands {
   @Command(
       description = {
         "List the children of a znode.",
-        "ZNODES and SIZE count a child and all znodes below it."
+        "The columns ZNODES and SIZE count a child and all znodes below it."
       },
       footer = "Example: lockstep tree list /hbase/rs")
   public static final class ListChildren extends OfNode {

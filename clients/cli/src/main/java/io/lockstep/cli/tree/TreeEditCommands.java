@@ -95,7 +95,10 @@ public final class TreeEditCommands {
       },
       footer = "Example: lockstep tree create /app/config/mode fast --parents")
   public static final class Create extends Write {
-    @Option(names = "--parents", description = "Also create missing ancestors, with an open ACL.")
+    @Option(
+        names = "--parents",
+        description =
+            "Also create missing ancestors, with an ACL that allows everything to everyone.")
     boolean parents;
 
     @Override
@@ -135,8 +138,9 @@ public final class TreeEditCommands {
   @Command(
       description = {
         "Delete a znode, or a subtree after a preview.",
-        "The command deletes no ephemeral znode. A large subtree takes several revisions, and the"
-            + " deletion stops at a znode that is newer than the preview. 'tree revert' undoes it."
+        "The command deletes no ephemeral znode. A large subtree takes several revisions, and"
+            + " the deletion stops at a znode that was created or written after the preview. To"
+            + " undo a deletion, use 'tree revert'."
       },
       footer = "Example: lockstep tree delete /app/old --recursive")
   public static final class Delete extends OfNode {
@@ -144,7 +148,7 @@ public final class TreeEditCommands {
 
     @Option(
         names = {"-r", "--recursive"},
-        description = "Show the subtree, ask, and delete it.")
+        description = "Show the subtree, ask for confirmation, and delete it.")
     boolean recursive;
 
     @Option(

@@ -33,9 +33,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Undo the deletions and changes in a subtree since an earlier point.",
-      "The command shows the difference and asks. It creates the deleted persistent znodes again,"
-          + " and restores data and ACLs. It deletes nothing, and skips the znodes that change"
-          + " after the preview. Versions and sequence numbers continue above the old ones.",
+      "The command shows the difference, and asks for confirmation. It creates the deleted"
+          + " persistent znodes again, and restores data and ACLs. It deletes nothing, and"
+          + " skips the znodes that change after the preview. Versions and sequence numbers"
+          + " continue above the old ones.",
       "A large subtree takes several revisions. If the command is interrupted, run it again with"
           + " the same revision."
     },
@@ -56,9 +57,9 @@ public final class TreeRevertCommand extends ClusterCommand {
       names = "--from-backup",
       paramLabel = "FILE",
       description =
-          "Return to the state in this backup instead. It needs the server's package. Versions and"
-              + " sequence numbers then continue only above those in the backup and the present"
-              + " tree.")
+          "Return to the state in this backup instead. This needs the server's package on this"
+              + " machine. Versions and sequence numbers then continue only above those in the"
+              + " backup and the present tree.")
   @Nullable Path backup;
 
   @Option(names = "--all", description = "Allow the path /, which covers every znode.")

@@ -123,8 +123,8 @@ public final class TreeSessionCommands {
         "Remove the ZooKeeper session of a stuck client.",
         "The ZooKeeper session can no longer renew, reconnect or write. Its ephemeral znodes stay"
             + " until its timeout has passed, because the client may rely on them until then.",
-        "With --wait the command waits until they are gone, also during an outage. It exits with 75"
-            + " if it has not seen that in the given time."
+        "With --wait, the command waits until these znodes are gone, even during an outage."
+            + " It exits with 75 if it has not seen them go within the given time."
       },
       footer = "Example: lockstep tree remove-session 0x1a2f --wait")
   public static final class Remove extends OfSessions {

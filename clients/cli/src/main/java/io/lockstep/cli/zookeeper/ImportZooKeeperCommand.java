@@ -41,7 +41,9 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
 
   @Option(
       names = "--open-acls",
-      description = "Give each znode the open ACL, for a ZooKeeper with skipACL=yes.")
+      description =
+          "Give each znode an ACL that allows everything to everyone. Use this for a ZooKeeper"
+              + " with skipACL=yes.")
   boolean opensAcls;
 
   @Override

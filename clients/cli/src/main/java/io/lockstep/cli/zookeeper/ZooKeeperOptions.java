@@ -25,7 +25,9 @@ final class ZooKeeperOptions {
   @Option(
       names = "--zookeeper-jaas",
       paramLabel = "FILE",
-      description = "Log in with DIGEST-MD5 or Kerberos, by the section Client of this file.")
+      description =
+          "Log in to ZooKeeper with DIGEST-MD5 or Kerberos, as the section Client of this JAAS"
+              + " file says.")
   @Nullable Path jaas;
 
   @Option(
@@ -42,7 +44,9 @@ final class ZooKeeperOptions {
   @Option(
       names = "--zookeeper-cacert",
       paramLabel = "FILE",
-      description = "The authority that signed ZooKeeper's certificate. Default: those of Java.")
+      description =
+          "The authority that signed ZooKeeper's certificate. Default: the authorities that"
+              + " Java trusts.")
   @Nullable Path authority;
 
   @Option(
@@ -60,7 +64,9 @@ final class ZooKeeperOptions {
   @Option(
       names = "--zookeeper-truststore",
       paramLabel = "FILE",
-      description = "The authorities, in JKS or PKCS #12.")
+      description =
+          "A trust store with the authorities that signed ZooKeeper's certificates, in JKS or"
+              + " PKCS #12.")
   @Nullable Path trustStore;
 
   @Option(
