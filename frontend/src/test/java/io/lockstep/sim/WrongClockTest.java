@@ -152,7 +152,7 @@ class WrongClockTest {
       List<String> warnings = new ArrayList<>();
       for (SimNode<AppliedResult> node : system.cluster.nodes()) {
         if (node.service() instanceof ServiceProcess process && !process.isOver()) {
-          process.onThread(coordinator -> warnings.addAll(coordinator.clockWarnings()));
+          process.onThread(coordinator -> warnings.addAll(coordinator.clockWarnings().values()));
         }
       }
       script.runFor(100 * MILLI);

@@ -40,6 +40,7 @@ public final class ApiDescription {
           "watches",
           "batch",
           "cluster",
+          "findings",
           "users",
           "quotas",
           "operations",

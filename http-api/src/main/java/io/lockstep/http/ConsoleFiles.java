@@ -34,6 +34,7 @@ final class ConsoleFiles {
           "dialog.js",
           "diff.js",
           "edit.js",
+          "findings.js",
           "format.js",
           "health.js",
           "icon.svg",

@@ -1,5 +1,6 @@
 package io.lockstep.http;
 
+import io.lockstep.frontend.dispatch.RecoveryGate;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.http.batch.Batch;
 import java.util.List;
@@ -23,7 +24,7 @@ final class KeylessRequests {
       return false;
     }
     return switch (exchange.method()) {
-      case "GET", "HEAD" -> path.equals("/v1/cluster") || path.equals("/v1/diagnostics");
+      case "GET", "HEAD" -> RecoveryGate.STATUS_PATHS.contains(path);
       case "DELETE" -> DELETES_THAT_READ.stream().noneMatch(path::startsWith);
       case "POST" ->
           path.equals(Batch.PATH)

@@ -39,6 +39,8 @@ import io.lockstep.http.cluster.MembersResource;
 import io.lockstep.http.cluster.MetricsResource;
 import io.lockstep.http.cluster.RevisionResource;
 import io.lockstep.http.cluster.UpgradeResource;
+import io.lockstep.http.findings.ClusterFindings;
+import io.lockstep.http.findings.FindingsResource;
 import io.lockstep.http.ids.FencesResource;
 import io.lockstep.http.ids.IdsResource;
 import io.lockstep.http.ids.WorkerIdsResource;
@@ -337,13 +339,16 @@ final class RouteTable {
   }
 
   private void addCluster() {
-    var status = new ClusterResource(coordinator, directory, shared.warnings());
+    var ofCluster = new ClusterFindings(coordinator, shared.warnings());
+    var status = new ClusterResource(coordinator, directory, ofCluster);
+    var findings = new FindingsResource(coordinator, ofCluster, shared.accessControl().quotas());
     var transfer = new LeadershipTransferResource(coordinator);
     var settings = new ClusterSettingsResource(coordinator, directory);
     var upgrade = new UpgradeResource(coordinator, mutations, reads);
     var members = new MembersResource(coordinator, directory);
     var limits = new LimitsResource(mutations, reads);
     add("GET /v1/cluster", STATUS, status::show);
+    add("GET /v1/findings", JSON.with(LOCAL), findings::serve);
     add("POST /v1/cluster:transfer-leadership", CLUSTER, transfer::serve);
     add("POST /v1/cluster:configure", CLUSTER, settings::serve);
     add("POST /v1/cluster:upgrade", CLUSTER, upgrade::serve);

@@ -87,7 +87,7 @@ class ConsoleAccessTest extends ConsoleTestBase {
       page.signIn(header);
       page.click("/team");
       page.awaitText("[aria-label=Data]", "ours");
-      page.awaitAll("[aria-label='Views of the tree'] a", "Node", "Sizes", "History");
+      page.awaitAll("[aria-label='Views of the tree'] a", "Znode", "Sizes", "History");
       page.awaitAll(".title button", "Digest credentials");
       assertShowsWithoutErrors(
           List.of("tree/team?tab=sizes", "tree/team?tab=history", "tree?tab=sessions"));

@@ -106,4 +106,33 @@ class ConsoleDeploymentsTest extends ConsoleTestBase {
       page.awaitText("[aria-label=Key]", "Changed by boss");
     }
   }
+
+  @Test
+  void consoleOfAFollowerWithTlsWorksThroughAChangeOfTheLeader() throws IOException {
+    try (Trio trio = new Trio(OPTIONS.withTls(TlsSource.of(TestCertificates.PROD.node())))) {
+      use(trio.follower);
+      put("app/mode", "blue");
+      TestUsers users = new TestUsers(node);
+      String boss = users.administrator();
+      users.mode(AuthMode.ENFORCE);
+      browser.acceptCertificates();
+      page.open("https://127.0.0.1:" + node.port() + "/#/keys/app/?key=app/mode");
+      page.signIn(boss);
+      page.click("Edit");
+      page.fill("textarea", "red");
+
+      confirmWhileTheLeaderChanges(trio, "Save");
+
+      page.awaitText("[aria-label=Key]", "red", "Changed by boss");
+      assertEquals(
+          2,
+          node.clientWithoutCertificate()
+              .get("/v1/kv/app/mode", boss)
+              .json()
+              .path("version")
+              .asInt());
+      page.awaitText("#user", "boss");
+      page.awaitMatch("#health.good", "All 3 members are up, and n. leads");
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.frontend.fixture.TestUsers;
 import io.lockstep.http.fixture.HttpTestNode;
@@ -32,7 +33,14 @@ class ConsoleIdsTest extends ConsoleTestBase {
     post("/v1/ids/c-full:next?count=10", "");
     String pool = "{'bits':10,'ttl':'1h','epoch_ms':1735689600000,'counter_bits':12}";
     String lease = post("/v1/worker-ids/events:lease", pool).get("lease").asText();
-    open("ids");
+    String refusal = http.post("/v1/ids/c-full:next", "").json().get("detail").asText();
+    assertTrue(refusal.startsWith("the sequence 'c-full' has too few ids left"), refusal);
+
+    open("overview");
+    page.awaitText("#health.bad", "The sequence 'c-full' has reserved all");
+    page.click("Details");
+    page.awaitAll("[aria-label=Sequences] .name", "c-full");
+    page.go("ids");
     page.awaitAll("[aria-label=Sequences] .name", "c-full", "b-half", "a-unbounded");
     page.awaitText("[aria-label=Sequences]", "exhausted", "100%", "50%", "2,147,483,647");
     page.awaitText("[aria-label='Pools of worker ids']", "events", "1 of 1,024", lease);

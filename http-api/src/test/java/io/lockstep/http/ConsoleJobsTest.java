@@ -37,7 +37,7 @@ class ConsoleJobsTest extends ConsoleTestBase {
     browser.preferColors("light");
     open("jobs");
 
-    page.awaitText("#health", "3 jobs have problems", "1 failing", "1 overrunning");
+    page.awaitText("#health", "Failing:", "Late:", "Overrunning:");
     page.awaitText("main h2", "6 jobs, 3 with problems");
     page.awaitText(row(1), "backup/orders-db", "late", "missed 7 h ago", " h ago");
     page.awaitText(row(2), "billing/invoices", "failing", "exit status 3");
@@ -67,7 +67,10 @@ class ConsoleJobsTest extends ConsoleTestBase {
             .formatted(row(4), PHONE_HEIGHT));
     writePicture("target/jobs-phone.png", PHONE_WIDTH, PHONE_HEIGHT);
 
-    page.click("Show the jobs");
+    page.go("overview");
+    page.awaitText("[aria-label='Problems of jobs']", "billing/invoices", "search/reindex");
+    assertEquals(0, page.count("[aria-label='Problems of locks']"));
+    page.go("jobs?show=problems");
     page.awaitAll("td .name", "backup/orders-db", "billing/invoices", "search/reindex");
     page.fill("input[type=search]", "mail");
     page.awaitText("main", "No job has a problem.");
@@ -86,7 +89,7 @@ class ConsoleJobsTest extends ConsoleTestBase {
     }
     open("jobs/report");
 
-    page.awaitText("#health", "1 job has a problem: 1 with conflicting schedules");
+    page.awaitText("#health", "Conflicting: the hosts of the job report");
     page.awaitText(".job", "conflicting", "0 3 29 2 *", "0 4 29 2 *");
 
     post("/v1/jobs/report:pause?kind=lock", "{}");

@@ -58,6 +58,7 @@ class ConsoleLayoutTest extends ConsoleTestBase {
           jobs                        | tr + tr .strip
           jobs/billing/invoices       | .strip i; tr + tr
           shards                      | tr + tr
+          ids                         | [aria-label=Sequences] .meter
           tree/kafka                  | .facts; pre; tr + tr
           tree/kafka?tab=sizes        | tr + tr
           tree/kafka?tab=history      | .timeline li + li; .diff
@@ -105,6 +106,7 @@ class ConsoleLayoutTest extends ConsoleTestBase {
           changes/shop/?since=all    | Revert folder to before | .preview .diff
           locks/deploy/payments      | Release by force        | input
           locks/storage/failover     | End the delay           | input
+          ids                        | Set                     | input
           shards/orders              | Drain                   | b
           shards/refunds             | Delete                  | code
           shards/orders              | Resize                  | .choices

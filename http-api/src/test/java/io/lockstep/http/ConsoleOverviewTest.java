@@ -84,9 +84,9 @@ class ConsoleOverviewTest extends ConsoleTestBase {
         PredecessorMember.unidentified("10.0.0.8"));
     try {
       open("");
-      page.awaitText("#health", "has replaced still runs on n7: a lock can have two holders");
+      page.awaitText("#health", "has replaced. While both serve, a lock can have two holders");
       page.awaitText(
-          "[aria-label=Members]",
+          "[aria-label='Problems of the cluster']",
           "n7 at 10.0.0.7",
           "sudo systemctl disable --now lockstep@n7",
           "A process at 10.0.0.8");
@@ -119,12 +119,12 @@ class ConsoleOverviewTest extends ConsoleTestBase {
       long used = http.get("/v1/cluster").json().at("/state/used_bytes").asLong();
       post("/v1/cluster/limits", "{'quota_bytes':" + used * 100 / 95 + "}");
       open("");
-      page.awaitText("[aria-label=Members]", "eu-1 preferred", "1.2.3", "5 MiB free", "in 3 days");
-      page.awaitMatch("#health", "uses 9.% of its quota: at 100% .* 1 warning");
+      page.awaitText("[aria-label=Members]", "eu-1 preferred", "1.2.3", "5 MiB free", "expires on");
+      page.awaitMatch("#health", "uses 9. % of its quota.* problems");
       node.log.room(Room.RESERVE);
       // The node notices the full disk at this write to its log.
       post("/v1/cluster/limits", "{'quota_bytes':'1MiB'}");
-      page.awaitText("#health", "its quota: writes that add", "The disk of n1 is nearly full");
+      page.awaitText("#health.bad", "of its quota", "The disk of n1 is nearly full");
     }
   }
 
@@ -211,33 +211,6 @@ class ConsoleOverviewTest extends ConsoleTestBase {
   }
 
   @Test
-  void headerSaysThatTheClusterWorksOnlyIfTheNodeReachesItsLeaderAndAMajority() throws IOException {
-    open("");
-    // A node is in these states only until a timeout passes. Capitals are connected, and a is the
-    // node.
-    String script =
-        """
-        import('/docs/console/health.js').then(({findings}) =>
-          [['Abc', 'a'], ['Abc', 'b'], ['AbC', 'b'], ['ABcde', 'b'], ['ABc', 'b']].map(pair => {
-            const [ids, leader] = pair;
-            const members = [...ids].map(id =>
-              ({id: id.toLowerCase(), self: id === 'A', voter: true, connected: id < 'a'}));
-            const session = {node: 'a', hasLeader: true, checks: [], confirmedAt: NaN};
-            const [first] = findings({...session, cluster: {leader, members, state: {}}});
-            return first.text.split(',')[0];
-          }).join('\\n'))
-        """;
-    assertEquals(
-        List.of(
-            "2 of 3 members are down: writes are refused",
-            "2 of 3 members are down: writes are refused",
-            "a has no leader: writes are refused until one is elected",
-            "a cannot reach 3 of 5 members: writes work only if b reaches a majority",
-            "1 of 3 members is down: the cluster works"),
-        browser.run(script).lines().toList());
-  }
-
-  @Test
   void headerNamesLostMembersAndEachViewWorksWithoutALeader() throws IOException {
     try (Trio own = new Trio()) {
       use(own.follower);
@@ -248,13 +221,12 @@ class ConsoleOverviewTest extends ConsoleTestBase {
           .filter(other -> other != own.leader && other != node)
           .forEach(other -> own.network.disconnect(other.id));
       page.awaitText(
-          "#health",
-          "1 of 3 members is down: the cluster works, but one more failure stops writes");
+          "#health", "Only 2 of 3 voters are connected. The cluster stops if another one fails.");
       own.network.disconnect(own.leader.id);
       page.awaitMatch(
           "#health",
-          "2 of 3 members are down: writes are refused, and this data is \\d+ (s|min).* old");
-      page.awaitMatch("#health", "Start them, .* lost for good, .*lockstep recover --help");
+          "knows no leader, so it cannot serve writes.* This data is \\d+ (s|min).* old");
+      page.awaitMatch("#health", "bring them back.* lost for good, .*lockstep recover --help");
 
       open("keys/known/?key=known/a");
       page.awaitText("main", "Changed by anonymous", "created", "kv history known/a --stale");
@@ -276,7 +248,7 @@ class ConsoleOverviewTest extends ConsoleTestBase {
     List<NodeId> ids = trio.nodes.stream().map(member -> member.id).toList();
     try (HttpTestNode alone = new HttpTestNode(ids.getFirst(), ids, new TestNetwork(), OPTIONS)) {
       page.open(alone.startCutOff(), "");
-      page.awaitText("#health", "writes are refused, and this data is of unknown age");
+      page.awaitText("#health", "cannot serve writes", "This data is of unknown age");
       assertShowsWithoutErrors(VIEWS);
     }
   }

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
  * Drives the console's views of keys, grants and usage in a browser. The tests share one cluster.
  */
 class ConsoleTest extends ConsoleTestBase {
-  private static final String QUEUED = "'ttl':'1h','keep':true,'queue_ttl':'1h'";
 
   private static Trio trio;
   private static TestUsers sharedUsers;
@@ -160,8 +159,8 @@ class ConsoleTest extends ConsoleTestBase {
     post(group + ":give-back", "{'lease':'" + lease + "','shards':[" + shard + "]}");
 
     open("overview");
-    page.awaitText("[aria-label='Shards with problems']", "mail 2 1 1 failing");
-    page.click("mail");
+    page.awaitText("[aria-label='Problems of shards']", "'mail' has 1 failing shard");
+    page.check("[aria-label='Problems of shards'] a");
     page.awaitText("[aria-label=Failures]", "0 failing w1 w1", MARKUP);
     page.check(".shard-grid .failing");
     page.awaitText("#shard-details", "It is failing. w1 gave it back", MARKUP);
@@ -179,9 +178,9 @@ class ConsoleTest extends ConsoleTestBase {
 
     http.delete("/v1/leases/" + lease);
     page.go("overview");
-    page.awaitText("[aria-label='Shards with problems']", "mail 2 0 2 unowned");
+    page.awaitText("[aria-label='Problems of shards']", "'mail' has 2 unowned shards");
     http.delete(group);
-    page.awaitAll("[aria-label='Shards with problems']");
+    page.awaitAll("[aria-label='Problems of shards']");
   }
 
   @Test
@@ -208,14 +207,14 @@ class ConsoleTest extends ConsoleTestBase {
       assertFits("tree/app?tab=sizes");
 
       page.go("tree/app/private");
-      page.awaitText("main", "The ACL of this node does not let you read it");
+      page.awaitText("main", "The ACL of this znode does not let you read it");
       page.click("Digest credentials");
       page.fill("dialog input", "ann:secret");
       page.confirm("Use credentials");
       page.awaitText("main", "digest:ann:x:cdrwa", "key", "--zookeeper-digest-file FILE");
       page.click("Digest credentials");
       page.confirm("Forget credentials");
-      page.awaitText("main", "The ACL of this node does not let you read it");
+      page.awaitText("main", "The ACL of this znode does not let you read it");
     }
   }
 
@@ -242,7 +241,7 @@ class ConsoleTest extends ConsoleTestBase {
     page.fill("input[type=search]", "ot");
     page.awaitAll("[aria-label=Children] a.name", "other");
     page.click("Delete subtree");
-    page.awaitText("dialog", "3 nodes", MARKUP);
+    page.awaitText("dialog", "3 znodes", MARKUP);
     page.confirm("Delete");
     assertEquals(404, http.get("/v1/tree/nodes/edit").status());
   }
@@ -256,16 +255,16 @@ class ConsoleTest extends ConsoleTestBase {
     client.delete("/undo");
 
     open("tree/undo");
-    page.awaitText("main", "This node does not exist");
+    page.awaitText("main", "This znode does not exist");
     page.open(node, "tree/undo?tab=history");
     page.awaitText(".timeline", "session " + client.id() + " from 10.0.0.7", "deleted /undo/url");
     assertFits("tree/undo?tab=history");
     page.click("Revert to before revision " + first);
-    page.awaitText("dialog", "creates 2 nodes", MARKUP, "tree revert /undo --to " + (first - 1));
+    page.awaitText("dialog", "creates 2 znodes", MARKUP, "tree revert /undo --to " + (first - 1));
     assertEquals(0, page.count("main img, dialog img"));
     assertEquals(404, http.get("/v1/tree/nodes/undo").status());
     page.confirm("Revert");
-    page.awaitText("#notice", "Reverted 2 nodes.");
+    page.awaitText("#notice", "Reverted 2 znodes.");
     assertEquals(MARKUP, http.get("/v1/tree/nodes/undo/url").json().path("data").asText());
   }
 
@@ -288,7 +287,7 @@ class ConsoleTest extends ConsoleTestBase {
     page.click(holder.id());
     page.awaitText("[aria-label='Nodes of the session']", "/alive");
     page.click("Remove session " + holder.id());
-    page.awaitText("dialog", "2 ephemeral nodes", "/alive", "tree remove-session " + holder.id());
+    page.awaitText("dialog", "2 ephemeral znodes", "/alive", "tree remove-session " + holder.id());
     page.confirm("Remove session");
     page.awaitText("#notice", "It ends in");
     page.awaitText("[aria-label=Session]", "removed, ends in");
@@ -438,7 +437,7 @@ class ConsoleTest extends ConsoleTestBase {
 
     put("billing/eu/b", "x");
     open("");
-    page.awaitText("#health.warn", "The prefix billing/ uses 100% of its quota for keys");
+    page.awaitText("#health.warn", "The prefix 'billing/' uses 100 % of its quota for keys");
     assertEquals(200, http.call("DELETE", "/v1/quotas/prefixes/billing/", "", boss).status());
   }
 

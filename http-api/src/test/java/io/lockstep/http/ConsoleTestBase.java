@@ -28,6 +28,7 @@ abstract class ConsoleTestBase {
   static final int DESKTOP_WIDTH = 1280;
   static final int PHONE_WIDTH = 390;
   static final String MARKUP = "<img src=x onerror=alert(1)>";
+  static final String QUEUED = "'ttl':'1h','keep':true,'queue_ttl':'1h'";
   static final List<String> VIEWS =
       List.of(
           "overview",
@@ -114,5 +115,9 @@ abstract class ConsoleTestBase {
     for (int width : List.of(DESKTOP_WIDTH, PHONE_WIDTH)) {
       assertEquals(List.of(), page.layoutFaults(width), view + " at " + width + " px");
     }
+  }
+
+  JsonNode get(String target) throws IOException {
+    return http.get(target).json();
   }
 }

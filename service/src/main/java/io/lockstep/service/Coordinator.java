@@ -24,7 +24,7 @@ import io.lockstep.raft.node.AppliedSnapshot;
 import io.lockstep.raft.node.ChangeCompletion;
 import io.lockstep.raft.node.NodeClock;
 import io.lockstep.raft.spi.LogStore.Room;
-import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -308,7 +308,7 @@ public final class Coordinator {
   }
 
   /** A warning for each member whose wall clock differs from the cluster's time. */
-  public List<String> clockWarnings() {
+  public SortedMap<NodeId, String> clockWarnings() {
     return housekeeping.wrongClocks().warnings();
   }
 

@@ -2,7 +2,6 @@ package io.lockstep.service;
 
 import io.lockstep.raft.NodeId;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
@@ -28,14 +27,9 @@ final class WrongClocks {
     this.time = time;
   }
 
-  /** A warning for each such member. Callable from any thread. */
-  List<String> warnings() {
-    return List.copyOf(find().values());
-  }
-
   /** Logs each clock that has begun to differ, or that is right again. */
   void logChanges() {
-    SortedMap<NodeId, String> wrong = find();
+    SortedMap<NodeId, String> wrong = warnings();
     wrong.forEach((member, warning) -> {
       if (!logged.contains(member)) {
         LOG.warn("{}", warning);
@@ -49,7 +43,8 @@ final class WrongClocks {
     logged = wrong.keySet();
   }
 
-  private SortedMap<NodeId, String> find() {
+  /** A warning for each such member. Callable from any thread. */
+  SortedMap<NodeId, String> warnings() {
     SortedMap<NodeId, String> wrong = new TreeMap<>();
     for (NodeId member : parts.raft().status().membership().members()) {
       long skew = time.skewMillis(member);

@@ -50,7 +50,7 @@ class WallClockTest {
                 + " NTP.",
             "The clock of n2 is 1h behind the cluster's clock. Synchronize it, for example with"
                 + " NTP."),
-        node.coordinator.clockWarnings());
+        List.copyOf(node.coordinator.clockWarnings().values()));
   }
 
   @Test
@@ -84,7 +84,7 @@ class WallClockTest {
     node.arrive(OTHER, new ServiceMessage.ClockAnswer(START, askedAt, NOON + askedAt, UNKNOWN));
     node.arrive(THIRD, new ServiceMessage.ClockAnswer(START, askedAt, NOON + askedAt, UNKNOWN));
     assertEquals(NOON + 20_000, time());
-    assertEquals(List.of(), node.coordinator.clockWarnings());
+    assertEquals(List.of(), List.copyOf(node.coordinator.clockWarnings().values()));
   }
 
   @Test

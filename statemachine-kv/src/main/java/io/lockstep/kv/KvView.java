@@ -50,6 +50,7 @@ import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.InitialStateCursor;
 import io.lockstep.kv.watch.Selection;
+import io.lockstep.kv.watch.Stops;
 import io.lockstep.kv.watch.Topic;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
@@ -161,6 +162,16 @@ public final class KvView {
   /** The time given to {@link #at} if it is known, otherwise that of the last entry. */
   public long knownMillis() {
     return latestMillis == Long.MAX_VALUE ? clusterTimeMillis() : latestMillis;
+  }
+
+  /** The stops of cluster time, for durations that operators see. */
+  public Stops stops() {
+    return state.log().clock().stops();
+  }
+
+  /** The real time from a cluster time to {@link #knownMillis}. */
+  public long elapsedMillisSince(long clusterTimeMillis) {
+    return stops().elapsedMillis(clusterTimeMillis, knownMillis());
   }
 
   /** 0 in a cluster that was never restored. Each restore begins a greater epoch. */

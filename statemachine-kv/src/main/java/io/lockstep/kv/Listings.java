@@ -47,9 +47,13 @@ public final class Listings {
     return state.locks().startingAt(from);
   }
 
-  /** The first {@code max} grants of a lock that exists, in the order of their tickets. */
-  public List<Grant> grants(LockName name, int max) {
-    return state.locks().require(name).grants().first(max);
+  /**
+   * The first {@code max} grants of a lock, in the order of their tickets.
+   *
+   * @param from the least ticket; null for no bound
+   */
+  public List<Grant> grants(LockName name, @Nullable TicketId from, int max) {
+    return state.locks().require(name).grants().first(from, max);
   }
 
   /** The grant of a lease that holds a lock. */
@@ -91,14 +95,14 @@ public final class Listings {
 
   /** The time since a grant was made, up to the last applied entry. */
   public long heldMillis(Grant grant) {
-    return state.clusterTimeMillis() - grant.sinceMillis();
+    return state.elapsedMillisSince(grant.sinceMillis());
   }
 
   /** The time since the oldest waiter was queued, up to the last applied entry; -1 without one. */
   public long longestWaitMillis(Lock lock) {
     long longest = -1;
     for (Waiter waiter : lock.queue().first(waitersToScan(lock))) {
-      longest = Math.max(longest, state.clusterTimeMillis() - waiter.sinceMillis());
+      longest = Math.max(longest, state.elapsedMillisSince(waiter.sinceMillis()));
     }
     return longest;
   }

@@ -44,7 +44,7 @@ record LockViews(State state, long latestMillis, long knownMillis) {
         name,
         latest == null ? LockMode.EXCLUSIVE : latest.request().mode(),
         holder,
-        shown == null ? 0 : state.clusterTimeMillis() - shown.sinceMillis(),
+        shown == null ? 0 : state.elapsedMillisSince(shown.sinceMillis()),
         latest == null ? Bytes.EMPTY : latest.request().value(),
         lock.grants().size(),
         results.holders(lock, shownMax),
@@ -71,7 +71,7 @@ record LockViews(State state, long latestMillis, long knownMillis) {
           new SemaphoreView.PermitHolder(
               results.holder(grant),
               grant.request().permits().count(),
-              state.clusterTimeMillis() - grant.sinceMillis()));
+              state.elapsedMillisSince(grant.sinceMillis())));
     }
     return new SemaphoreView(
         lock.limit(),
@@ -88,7 +88,7 @@ record LockViews(State state, long latestMillis, long knownMillis) {
         waiter.request().mode(),
         waiter.request().owner(),
         waiter.lease(),
-        state.clusterTimeMillis() - waiter.sinceMillis(),
+        state.elapsedMillisSince(waiter.sinceMillis()),
         waiter.request().priority(),
         waiter.remainingWaitMillis(latestMillis),
         waiter.nonces(),

@@ -178,8 +178,8 @@ class ContractRestoreTest {
     State state = ((KvSnapshot) cluster.machine.snapshot()).state();
     assertEquals(
         "the clock of this machine shows 2027-01-14T08:00:00Z, but the data is from"
-            + " 2027-01-15T08:00:00Z or later. Tokens and ids could repeat: set the clock past that"
-            + " time, and try again",
+            + " 2027-01-15T08:00:00Z or later. Fencing tokens and ids could repeat: set the"
+            + " clock past that time, and try again",
         NewEpoch.refusal(state, NOW - DAY, 0));
     assertNotNull(NewEpoch.refusal(state, NOW, 0));
     assertNull(NewEpoch.refusal(state, NOW + 1, 0));

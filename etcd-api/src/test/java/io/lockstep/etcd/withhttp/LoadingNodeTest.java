@@ -80,6 +80,7 @@ class LoadingNodeTest {
                 "GET /metrics",
                 "GET /openapi.json",
                 "GET /v1/cluster",
+                "GET /v1/findings",
                 "GET /v1/diagnostics",
                 "GET /v1/problems",
                 "GET /v1/problems/x",

@@ -32,7 +32,8 @@ public final class RecoveryGate {
   private static final long POLL_MILLIS = 10;
 
   /** These tell an operator why a migration waits, or to which cluster a node belongs. */
-  private static final Set<String> STATUS_PATHS = Set.of("/v1/cluster", "/v1/diagnostics");
+  public static final Set<String> STATUS_PATHS =
+      Set.of("/v1/cluster", "/v1/findings", "/v1/diagnostics");
 
   private final HttpLoop loop;
   private final ServerContext parts;

@@ -3,6 +3,8 @@ package io.lockstep.frontend.request;
 import io.lockstep.time.DurationText;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.time.Duration;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -64,5 +66,10 @@ public final class Durations {
             .with("field", name)
             .with("min_ms", min)
             .with("max_ms", max));
+  }
+
+  /** Formats a duration for a message, as in {@code 1m30s}. */
+  public static String text(long millis) {
+    return Duration.ofMillis(millis).toString().substring("PT".length()).toLowerCase(Locale.ROOT);
   }
 }

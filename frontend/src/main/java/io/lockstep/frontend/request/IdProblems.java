@@ -2,21 +2,18 @@ package io.lockstep.frontend.request;
 
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.IdLayout;
+import io.lockstep.raft.bytes.Bytes;
 import java.time.Instant;
 
 /** The problems of sequences, fences, worker ids, latches and once-per-period work. */
-final class IdProblems {
+public final class IdProblems {
   private static final int CONFLICT = 409;
 
   private IdProblems() {}
 
   static Problem of(Failure.OfPrimitives failure) {
     return switch (failure) {
-      case Failure.IdsExhausted none ->
-          Problem.of(
-              ProblemCode.IDS_EXHAUSTED,
-              "the sequence has too few ids left: request fewer, or raise its maximum with"
-                  + " 'lockstep id set'");
+      case Failure.IdsExhausted none -> exhausted("the sequence");
       case Failure.SequenceWaiting(long backupNext, long max) ->
           Problem.of(
               ProblemCode.SEQUENCE_WAITING,
@@ -29,7 +26,7 @@ final class IdProblems {
       case Failure.SizeDiffers(long given, long stored) ->
           Problem.of(
                   ProblemCode.LIMIT_DIFFERS,
-                  "this latch or pool was created with different \"parties\" or \"bits\": send "
+                  "this latch or pool was created with another number of parties or bits: use "
                       + stored
                       + ", or use another name")
               .with("given", given)
@@ -61,10 +58,23 @@ final class IdProblems {
       case Failure.StaleFence(long given, long _) ->
           Problem.of(
                   ProblemCode.STALE_TOKEN,
-                  "the fence has accepted a newer token: stop writing, and acquire the lock again")
+                  "the fence has accepted a newer fencing token: stop writing, and acquire the"
+                      + " lock again")
               .withStatus(CONFLICT)
               .with("given", given);
     };
+  }
+
+  /** The state machine's failure lacks the name of the sequence, which only the request has. */
+  public static Problem exhausted(Bytes name) {
+    return exhausted("the sequence '" + Utf8.printable(name.utf8()) + "'");
+  }
+
+  private static Problem exhausted(String sequence) {
+    return Problem.of(
+        ProblemCode.IDS_EXHAUSTED,
+        sequence
+            + " has too few ids left: request fewer, or raise its maximum with 'lockstep id set'");
   }
 
   private static String adviceFor(Failure.SequenceBound beyond) {

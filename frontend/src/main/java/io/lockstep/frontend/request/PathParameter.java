@@ -19,6 +19,13 @@ public final class PathParameter {
     this.end = end;
   }
 
+  /** Returns this parameter with a value from another part of the request. */
+  public PathParameter withValue(Bytes value) {
+    PathParameter filled = new PathParameter(target, from, end);
+    filled.bytes = value;
+    return filled;
+  }
+
   public Bytes bytes() {
     if (bytes == null) {
       bytes = target.bytes(from, end);
@@ -27,7 +34,7 @@ public final class PathParameter {
   }
 
   public String text() {
-    return target.text(from, end);
+    return from == end && bytes != null ? bytes.utf8() : target.text(from, end);
   }
 
   /** The parameter as it was sent. */

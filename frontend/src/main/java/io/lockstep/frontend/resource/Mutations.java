@@ -3,6 +3,7 @@ package io.lockstep.frontend.resource;
 import io.lockstep.frontend.auth.AccessCheck;
 import io.lockstep.frontend.request.AppliedResults;
 import io.lockstep.frontend.request.HeaderNames;
+import io.lockstep.frontend.request.IdProblems;
 import io.lockstep.frontend.request.JsonBody;
 import io.lockstep.frontend.request.LockProblems;
 import io.lockstep.frontend.request.Problem;
@@ -151,7 +152,10 @@ public final class Mutations {
   /** Responds with the reason why a command was refused. */
   public static void refuse(
       Exchange exchange, AppliedResult applied, Failure failure, @Nullable KeyCondition condition) {
-    Problem problem = AppliedResults.problem(applied, failure, condition);
+    Problem problem =
+        failure instanceof Failure.IdsExhausted
+            ? IdProblems.exhausted(exchange.parameter().bytes())
+            : AppliedResults.problem(applied, failure, condition);
     // The table of stored answers holds neither its own failures nor those that pass with time.
     boolean isUnstored =
         failure instanceof Failure.AnswersFull

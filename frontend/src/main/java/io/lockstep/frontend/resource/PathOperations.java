@@ -9,6 +9,7 @@ import io.lockstep.frontend.request.Target;
 import io.lockstep.frontend.request.Utf8;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.raft.Invariant;
+import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.http.HttpHeaders;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -44,6 +45,9 @@ final class PathOperations {
   private final Map<String, Consumer<Exchange>> byVerb = new LinkedHashMap<>();
   private final Set<String> allowed = new LinkedHashSet<>();
 
+  /** Whether the parameter is the name of an object, which may also be in the query. */
+  boolean hasName;
+
   PathOperations(String start, boolean hasParameter, PathRules rules) {
     this.start = start;
     this.hasParameter = hasParameter;
@@ -67,8 +71,19 @@ final class PathOperations {
   void serve(Exchange exchange) {
     Target target = exchange.target();
     exchange.parameter(new PathParameter(target, start.length(), target.path().length()));
+    if (hasName && target.path().length() == start.length() && !needsVerb(exchange)) {
+      takeNameFromQuery(exchange);
+    }
     rules.beforeMethod().accept(exchange);
     (needsVerb(exchange) ? chooseByVerb(exchange) : chooseByMethod(exchange)).accept(exchange);
+  }
+
+  /** A browser cannot send the names "." and ".." in a path, not even with escapes. */
+  private static void takeNameFromQuery(Exchange exchange) {
+    Bytes name = exchange.query().base64("name_b64");
+    if (name != null) {
+      exchange.parameter(exchange.parameter().withValue(name));
+    }
   }
 
   private boolean needsVerb(Exchange exchange) {

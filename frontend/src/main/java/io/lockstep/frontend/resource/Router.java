@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -24,6 +25,7 @@ public final class Router {
   private static final Pattern ROW =
       Pattern.compile(
           "(?<method>\\S+) (?<start>[^{*:]+)(?<parameter>\\{\\w+}|\\*)?(:(?<verb>.+))?");
+  private static final Set<String> NAMES = Set.of("{name}", "{group}");
   private static final Pattern WILDCARD = Pattern.compile("/?\\*$");
 
   private record Protocol(Predicate<Exchange> accepts, Consumer<Exchange> handler) {}
@@ -80,6 +82,9 @@ public final class Router {
       path(start, true, rules).addVerb(verb, labelled);
     } else {
       addVerbOfCollection(start, verb, rules, labelled);
+    }
+    if (NAMES.contains(String.valueOf(parts.group("parameter")))) {
+      path(start, true, rules).hasName = true;
     }
     rows.add(row);
     return this;

@@ -2,14 +2,11 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Times;
-import io.lockstep.frontend.request.Utf8;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.BackupSchedule.Backup;
 import io.lockstep.kv.primitive.BackupSchedule.FailedAttempt;
 import io.lockstep.kv.primitive.BackupSchedule.Moment;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Describes the schedules of backups in {@code /v1/cluster}. */
 final class BackupFields {
@@ -40,33 +37,5 @@ final class BackupFields {
       json.end();
     }
     json.endArray();
-  }
-
-  /** The warnings about schedules that are overdue, or whose last attempt has failed. */
-  static List<String> warnings(KvView view, long wallMillis) {
-    Moment now = new Moment(wallMillis, view.clusterTimeMillis());
-    List<String> warnings = new ArrayList<>();
-    for (var entry : view.backups()) {
-      String name = entry.key();
-      FailedAttempt failure = entry.value().failure();
-      if (entry.value().isOverdue(now)) {
-        warnings.add(
-            "The backup of the schedule '"
-                + name
-                + "' is overdue. Check that 'lockstep backup run' is running, or end the schedule"
-                + " with 'lockstep backup retire "
-                + name
-                + "'.");
-      }
-      if (failure != null && entry.value().isFailing()) {
-        warnings.add(
-            "The last backup of the schedule '"
-                + name
-                + "' has failed: "
-                + Utf8.printable(failure.reason())
-                + ".");
-      }
-    }
-    return warnings;
   }
 }

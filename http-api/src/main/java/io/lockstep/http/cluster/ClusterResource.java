@@ -9,10 +9,9 @@ import io.lockstep.frontend.resource.AcceptHeader;
 import io.lockstep.frontend.server.ClusterDirectory;
 import io.lockstep.frontend.server.Exchange;
 import io.lockstep.frontend.server.PlainPorts;
-import io.lockstep.http.users.NetworkExposure;
+import io.lockstep.http.findings.ClusterFindings;
 import io.lockstep.kv.KvMetrics;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -24,14 +23,9 @@ import io.lockstep.raft.StateAgreement;
 import io.lockstep.raft.StateDigest;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.MemberLevels;
-import io.lockstep.service.MemberReport;
 import io.lockstep.service.MemberReports;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,18 +35,13 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterResource {
   private final Coordinator coordinator;
   private final ClusterDirectory directory;
-  private final List<String> warnings;
+  private final ClusterFindings findings;
 
-  /**
-   * Creates the resource.
-   *
-   * @param warnings warnings about this node's configuration, for the operator
-   */
   public ClusterResource(
-      Coordinator coordinator, ClusterDirectory directory, List<String> warnings) {
+      Coordinator coordinator, ClusterDirectory directory, ClusterFindings findings) {
     this.coordinator = coordinator;
     this.directory = directory;
-    this.warnings = warnings;
+    this.findings = findings;
   }
 
   public void show(Exchange exchange) {
@@ -120,7 +109,10 @@ public final class ClusterResource {
     if (!leaderZone.isEmpty()) {
       json.field("leader_zone", leaderZone);
     }
-    writeWarnings(json, status, leaderZone, exchange.access().reader(view));
+    writePredecessors(json, coordinator.reports().predecessorMembers());
+    json.name("warnings").beginArray();
+    findings.hidden(exchange.access().reader(view)).forEach(finding -> json.value(finding.text()));
+    json.endArray();
     MemberFields.write(
         json,
         directory,
@@ -148,44 +140,15 @@ public final class ClusterResource {
     }
   }
 
-  private void writeWarnings(
-      JsonWriter json, RaftStatus status, String leaderZone, @Nullable Authorization reader) {
-    SortedMap<NodeId, String> zones = new TreeMap<>();
-    SortedMap<NodeId, MemberReport> reports = new TreeMap<>();
-    List<String> bottlenecks = new ArrayList<>();
-    for (NodeId member : status.membership().members()) {
-      MemberReports.Known known = coordinator.reports().of(member);
-      if (known != null) {
-        MemberReport report = known.report();
-        long age = known.ageMillis();
-        reports.put(member, report);
-        zones.put(member, report.zone());
-        bottlenecks.addAll(BottleneckWarnings.of(member, report.bottlenecks(), age));
-        bottlenecks.addAll(BottleneckWarnings.ofSnapshot(member, report.strain(), age));
-        bottlenecks.addAll(BottleneckWarnings.ofAudit(member, report.audit(), age));
-        bottlenecks.addAll(BottleneckWarnings.ofClients(member, report.clients(), age));
-        bottlenecks.addAll(
-            BottleneckWarnings.ofFiles(member, report.files(), report.clients(), age));
+  private static void writePredecessors(JsonWriter json, List<PredecessorMember> members) {
+    json.name("predecessor_members").beginArray();
+    for (PredecessorMember member : members) {
+      json.begin().field("host", member.host());
+      NodeId node = member.node();
+      if (node != null) {
+        json.field("id", node.text()).field("cluster_id", member.cluster());
       }
-    }
-    Instant now = Instant.ofEpochMilli(coordinator.wallMillis());
-    List<PredecessorMember> replaced = coordinator.reports().predecessorMembers();
-    PredecessorWarnings.write(json, replaced);
-    json.name("warnings").beginArray();
-    replaced.forEach(member -> json.value(PredecessorWarnings.of(member)));
-    if (coordinator.view().level() < Level.OLDEST_SERVED) {
-      coordinator.levels().migrationObstacles().forEach(json::value);
-    }
-    warnings.forEach(json::value);
-    new NetworkExposure(coordinator).warnings(coordinator.view()).forEach(json::value);
-    coordinator.clockWarnings().forEach(json::value);
-    bottlenecks.forEach(json::value);
-    CertificateWarnings.of(reports, now).forEach(json::value);
-    ZoneWarnings.of(status.membership().voters(), zones, leaderZone).forEach(json::value);
-    BackupFields.warnings(coordinator.local().view(), now.toEpochMilli()).forEach(json::value);
-    KvView view = coordinator.local().view();
-    if (!view.isUnloaded()) {
-      HistoryWarnings.of(view, reader).forEach(json::value);
+      json.end();
     }
     json.endArray();
   }

@@ -42,7 +42,10 @@ public final class LeadershipTransferResource {
       }
     }
     throw new ProblemException(
-        Problem.of(ProblemCode.MEMBER_NOT_FOUND, "no voter has this id: see GET /v1/cluster")
+        Problem.of(
+                ProblemCode.MEMBER_NOT_FOUND,
+                "no voter has this id: 'lockstep status' lists the members")
+            .withHttpAdvice("GET /v1/cluster lists the members")
             .with("field", "to"));
   }
 

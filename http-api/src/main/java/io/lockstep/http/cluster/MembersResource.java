@@ -57,7 +57,10 @@ public final class MembersResource {
       return new NodeId(text);
     } catch (IllegalArgumentException e) {
       throw new ProblemException(
-          Problem.of(ProblemCode.MEMBER_NOT_FOUND, "this is not a member id: see GET /v1/cluster"));
+          Problem.of(
+                  ProblemCode.MEMBER_NOT_FOUND,
+                  "this is not a member id: 'lockstep status' lists the members")
+              .withHttpAdvice("GET /v1/cluster lists the members"));
     }
   }
 

@@ -49,16 +49,14 @@ record GrantChanges(KvView view, ObjectKind kind, Predicate<Bytes> names)
   @Override
   public void write(JsonWriter json, Event event) {
     Event.OfGrant change = (Event.OfGrant) event;
-    LockTimes times = Objects.requireNonNull(change.times());
+    long clusterMillis = view.events().at(event.revision()).clusterTimeMillis();
+    LockTimes times = Objects.requireNonNull(change.times()).including(view.stops(), clusterMillis);
     Outcome outcome = times.outcome();
     json.field("type", outcome.text()).key("name", change.name());
     json.field("owner", outcome.hasGrant() ? change.owner() : times.waiter())
         .field("waited_ms", times.waitedMillis());
     if (outcome.hasGrant()) {
-      long held =
-          outcome.endsGrant()
-              ? times.heldMillis()
-              : view.knownMillis() - view.events().at(event.revision()).clusterTimeMillis();
+      long held = outcome.endsGrant() ? times.heldMillis() : view.elapsedMillisSince(clusterMillis);
       json.field("token", change.token()).field("held_ms", held);
     }
     if (times.result().isKnown()) {

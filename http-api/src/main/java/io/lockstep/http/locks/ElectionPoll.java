@@ -49,7 +49,8 @@ record ElectionPoll(LockName name, Consistency consistency) implements LongPoll.
   }
 
   private void show(Exchange exchange, KvView view) {
-    LockStatus.show(exchange, view, consistency instanceof Consistency.Stale, name);
+    LockStatus.show(
+        exchange, view, consistency instanceof Consistency.Stale, name, /* from= */ null);
   }
 
   @Override

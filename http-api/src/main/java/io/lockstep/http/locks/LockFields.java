@@ -2,6 +2,7 @@ package io.lockstep.http.locks;
 
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.resource.Keys;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.Listings;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.HolderInfo;
@@ -87,17 +88,8 @@ final class LockFields {
     }
   }
 
-  /** Writes the holders of {@code grants} as an array. */
-  static void writeHolders(JsonWriter json, Listings listings, List<Grant> grants, boolean stale) {
-    json.name("holders").beginArray();
-    for (Grant grant : grants) {
-      write(json.begin(), listings, grant, listings.heldMillis(grant), stale).end();
-    }
-    json.endArray();
-  }
-
   /** Writes a grant that has ended. */
-  static void write(JsonWriter json, PastGrant past, long clusterTimeMillis) {
+  static void write(JsonWriter json, PastGrant past, KvView view) {
     json.begin()
         .field("token", past.token())
         .field("owner", past.owner())
@@ -117,8 +109,10 @@ final class LockFields {
     if (!past.user().isEmpty()) {
       json.field("user", past.user());
     }
-    json.field("held_for_ms", past.endedMillis() - past.sinceMillis())
-        .field("ended_ms_ago", clusterTimeMillis - past.endedMillis())
+    json.field("held_for_ms", view.stops().elapsedMillis(past.sinceMillis(), past.endedMillis()))
+        .field(
+            "ended_ms_ago",
+            view.stops().elapsedMillis(past.endedMillis(), view.clusterTimeMillis()))
         .end();
   }
 

@@ -9,10 +9,12 @@ import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.LockView;
 import io.lockstep.kv.lock.PastGrant;
 import io.lockstep.kv.lock.SemaphoreView;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to a GET of a lock, an election or a semaphore with its holders and its queue. */
@@ -26,12 +28,14 @@ final class LockStatus {
    * Responds with the current state.
    *
    * @param stale whether the client accepts a state of any age
+   * @param from the ticket at which the list of holders begins; null for the first holder
    */
-  static void show(Exchange exchange, KvView view, boolean stale, LockName name) {
+  static void show(
+      Exchange exchange, KvView view, boolean stale, LockName name, @Nullable TicketId from) {
     switch (name.kind()) {
-      case LOCK -> showLock(exchange, view, stale, name);
+      case LOCK -> showLock(exchange, view, stale, name, from);
       case ELECTION -> showElection(exchange, view, stale, name);
-      case SEMAPHORE -> showSemaphore(exchange, view, stale, name);
+      case SEMAPHORE -> showSemaphore(exchange, view, stale, name, from);
     }
   }
 
@@ -41,14 +45,15 @@ final class LockStatus {
     JsonWriter json = exchange.json().begin().key("name", name.text()).name("history").beginArray();
     if (lock != null) {
       for (PastGrant past : lock.past()) {
-        LockFields.write(json, past, view.clusterTimeMillis());
+        LockFields.write(json, past, view);
       }
     }
     json.endArray().field("revision", view.revision()).end();
     exchange.answer(200, view.revision(), json);
   }
 
-  private static void showLock(Exchange exchange, KvView view, boolean stale, LockName name) {
+  private static void showLock(
+      Exchange exchange, KvView view, boolean stale, LockName name, @Nullable TicketId from) {
     LockView lock = view.lock(name, SHOWN_MAX);
     Listings listings = view.listings();
     HolderInfo holder = lock == null ? null : lock.holder();
@@ -63,7 +68,7 @@ final class LockStatus {
       } else {
         json.field("expires_in_ms", holder.expiresInMillis())
             .field("holder_count", lock.holderCount());
-        LockFields.writeHolders(json, listings, listings.grants(name, SHOWN_MAX), stale);
+        writeHolders(json, listings, listings.grants(name, from, SHOWN_MAX + 1), stale);
       }
     }
     if (lock != null && lock.opensInMillis() > 0) {
@@ -120,7 +125,8 @@ final class LockStatus {
     exchange.answer(200, view.revision(), json);
   }
 
-  private static void showSemaphore(Exchange exchange, KvView view, boolean stale, LockName name) {
+  private static void showSemaphore(
+      Exchange exchange, KvView view, boolean stale, LockName name, @Nullable TicketId from) {
     SemaphoreView semaphore = view.semaphore(name.text(), SHOWN_MAX);
     Listings listings = view.listings();
     JsonWriter json = exchange.json().begin().key("name", name.text());
@@ -133,16 +139,12 @@ final class LockStatus {
           .field("permits_free", semaphore.limit() - semaphore.permitsHeld());
     }
     json.field("holder_count", semaphore == null ? 0 : semaphore.holderCount());
-    json.name("holders").beginArray();
-    if (semaphore != null) {
-      for (SemaphoreView.PermitHolder holding : semaphore.holders()) {
-        json.begin().field("permits", holding.permits());
-        Grant grant = listings.grant(name, holding.holder().lease());
-        LockFields.write(json, listings, grant, holding.heldForMillis(), stale).end();
-      }
-    }
-    json.endArray()
-        .field("queue_length", semaphore == null ? 0 : semaphore.queueLength())
+    writeHolders(
+        json,
+        listings,
+        semaphore == null ? List.of() : listings.grants(name, from, SHOWN_MAX + 1),
+        stale);
+    json.field("queue_length", semaphore == null ? 0 : semaphore.queueLength())
         .name("queue")
         .beginArray();
     if (semaphore != null) {
@@ -153,6 +155,23 @@ final class LockStatus {
     json.endArray();
     writeRefusals(json, view, name).field("revision", view.revision()).end();
     exchange.answer(200, view.revision(), json);
+  }
+
+  /** Writes one page of holders. A grant beyond {@link #SHOWN_MAX} begins the next page. */
+  private static void writeHolders(
+      JsonWriter json, Listings listings, List<Grant> grants, boolean stale) {
+    json.name("holders").beginArray();
+    for (Grant grant : grants.subList(0, Math.min(SHOWN_MAX, grants.size()))) {
+      json.begin();
+      if (grant.request().permits().count() > 0) {
+        json.field("permits", grant.request().permits().count());
+      }
+      LockFields.write(json, listings, grant, listings.heldMillis(grant), stale).end();
+    }
+    json.endArray();
+    if (grants.size() > SHOWN_MAX) {
+      json.field("holders_next", grants.getLast().ticket().toString());
+    }
   }
 
   private static JsonWriter writeRefusals(JsonWriter json, KvView view, LockName name) {

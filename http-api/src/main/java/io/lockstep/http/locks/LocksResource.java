@@ -12,8 +12,10 @@ import io.lockstep.http.resource.PollQuery;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.service.Coordinator;
+import org.jspecify.annotations.Nullable;
 
 /** Serves all locks of one kind: locks, elections or semaphores. */
 public final class LocksResource {
@@ -106,13 +108,24 @@ public final class LocksResource {
     Query query = exchange.query();
     Consistency consistency = Consistency.of(query);
     boolean history = query.flag("history");
+    TicketId from = history || kind == LockKind.ELECTION ? null : holdersFrom(query);
     query.finish();
     Need need = Need.onLock(Verb.READ, name);
     if (history) {
       reads.read(exchange, consistency, need, (x, view) -> LockStatus.showHistory(x, view, name));
     } else {
       boolean stale = consistency instanceof Consistency.Stale;
-      reads.read(exchange, consistency, need, (x, view) -> LockStatus.show(x, view, stale, name));
+      reads.read(
+          exchange, consistency, need, (x, view) -> LockStatus.show(x, view, stale, name, from));
     }
+  }
+
+  private static @Nullable TicketId holdersFrom(Query query) {
+    String text = query.text("holders_from");
+    TicketId from = text == null ? null : TicketId.parse(text);
+    if (text != null && from == null) {
+      throw Query.bad("holders_from", "must be the field holders_next of the previous page");
+    }
+    return from;
   }
 }

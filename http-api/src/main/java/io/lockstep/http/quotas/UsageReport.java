@@ -3,11 +3,7 @@ package io.lockstep.http.quotas;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.server.NodeQuotas;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.Usage;
-import io.lockstep.kv.command.KeyRange;
-import io.lockstep.kv.command.Need;
-import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
@@ -18,13 +14,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Writes the usage of the prefixes and users that one client may see: its own user, and the
- * prefixes whose keys it may read. A reader of the cluster also sees all that have a quota, as the
- * metrics show them. An administrator of the cluster sees everything. Owned by one thread.
- */
+/** Writes the usage of the prefixes and users that one client may see. Owned by one thread. */
 final class UsageReport {
   /** The maximum number of prefixes without a quota in a report, and of such users. */
   private static final int LARGEST_MAX = 100;
@@ -35,46 +26,39 @@ final class UsageReport {
   private final KvView view;
   private final Usage usage;
   private final NodeQuotas node;
-  private final @Nullable Authorization reader;
-  private final QuotaSubject self;
+  private final VisibleQuotas visible;
   private final JsonWriter json = new JsonWriter(1_024);
 
-  /**
-   * Creates a report for {@code user}.
-   *
-   * @param reader the user's permissions; null if it may see everything
-   */
-  UsageReport(KvView view, NodeQuotas node, @Nullable Authorization reader, String user) {
+  UsageReport(KvView view, NodeQuotas node, VisibleQuotas visible) {
     this.view = view;
     this.usage = view.usage();
     this.node = node;
-    this.reader = reader;
-    this.self = QuotaSubject.user(user);
+    this.visible = visible;
   }
 
   /** The prefixes and users that have a quota, by name. */
   JsonWriter quotas() {
     json.begin();
-    return finish(usage.quotas().all().stream().filter(this::isVisible).toList());
+    return finish(usage.quotas().all().stream().filter(visible::contains).toList());
   }
 
   /** The users, and the folders and quotas below {@code parent}, the largest first. */
   JsonWriter largest(Bytes parent) {
     json.begin();
-    if (mayOnCluster(Verb.READ)) {
+    if (visible.mayOnCluster(Verb.READ)) {
       json.field("quota_bytes", view.limits().quotaBytes()).field("used_bytes", view.usedBytes());
       json.field("tree_nodes", view.tree().ownNodes())
           .field("tree_bytes", view.tree().weightBytes());
       writeHistory();
     }
-    if (isVisible(Quota.none(QuotaSubject.prefix(parent)))) {
+    if (visible.contains(Quota.none(QuotaSubject.prefix(parent)))) {
       writeUsed(QuotaSubject.prefix(parent));
     }
     Stream<Row> withQuota =
         usage.quotas().all().stream()
             .filter(quota ->
                 quota.subject().kind() == Kind.USER || overlaps(quota.subject().name(), parent))
-            .filter(this::isVisible)
+            .filter(visible::contains)
             .map(this::rowOf);
     Stream<Row> others =
         Stream.concat(
@@ -87,7 +71,7 @@ final class UsageReport {
     json.name("history").begin().field("bytes", view.events().weightBytes());
     json.name("locks").beginArray();
     for (HistorySamples.LockShare share :
-        HistorySamples.locks(HistorySamples.of(view.events()), reader)) {
+        HistorySamples.locks(HistorySamples.of(view.events()), visible.reader())) {
       json.begin().field("kind", share.kind().text()).field("name", share.name().utf8());
       json.field("prefix", share.isPrefix()).field("percent", share.percent()).end();
     }
@@ -99,8 +83,8 @@ final class UsageReport {
   }
 
   private List<QuotaSubject> users() {
-    if (!mayOnCluster(Verb.ADMIN)) {
-      return List.of(self);
+    if (!visible.mayOnCluster(Verb.ADMIN)) {
+      return List.of(visible.self());
     }
     List<QuotaSubject> all = new ArrayList<>();
     for (String user : view.access().users("").keys()) {
@@ -114,7 +98,7 @@ final class UsageReport {
         subjects
             .filter(subject -> usage.quotas().get(subject) == null)
             .map(Quota::none)
-            .filter(this::isVisible)
+            .filter(visible::contains)
             .map(this::rowOf)
             .filter(row -> row.size() > 0);
     return largestFirst(rows).limit(LARGEST_MAX);
@@ -136,24 +120,6 @@ final class UsageReport {
             .filter(limit -> limit == QuotaLimit.BYTES || !limit.isSize())
             .mapToLong(limit -> node.used(usage, subject, limit))
             .sum());
-  }
-
-  private boolean isVisible(Quota quota) {
-    if (mayOnCluster(Verb.ADMIN) || !quota.limits().isEmpty() && mayOnCluster(Verb.READ)) {
-      return true;
-    }
-    QuotaSubject subject = quota.subject();
-    return subject.kind() == Kind.USER
-        ? subject.equals(self)
-        : may(new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(subject.name())));
-  }
-
-  private boolean mayOnCluster(Verb verb) {
-    return may(Need.on(ObjectKind.CLUSTER, verb));
-  }
-
-  private boolean may(Need need) {
-    return reader == null || reader.allows(need);
   }
 
   private JsonWriter finish(List<Quota> rows) {

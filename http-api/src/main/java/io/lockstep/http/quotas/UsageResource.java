@@ -48,8 +48,7 @@ public final class UsageResource {
 
   /** A report on a thousand prefixes takes milliseconds, so a worker thread writes it. */
   private void answer(Exchange exchange, KvView view, Function<UsageReport, JsonWriter> content) {
-    UsageReport report =
-        new UsageReport(view, node, exchange.access().reader(view), exchange.identity().user());
+    UsageReport report = new UsageReport(view, node, VisibleQuotas.of(exchange, view));
     exchange
         .loop()
         .context()

@@ -1,6 +1,7 @@
 package io.lockstep.http.reports;
 
 import io.lockstep.frontend.request.Consistency;
+import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Query;
 import io.lockstep.frontend.resource.Reads;
 import io.lockstep.frontend.server.Exchange;
@@ -54,7 +55,14 @@ public final class LockReportsResource {
     ReportScope scope = ReportScope.of(exchange.query(), null);
     return view ->
         new ProblemReport(exchange, view, scope, limit)
-            .send(coordinator.deadlocks(), coordinator.wallMillis());
+            .find(
+                coordinator.deadlocks(),
+                coordinator.wallMillis(),
+                found -> {
+                  JsonWriter json =
+                      found.write(exchange.json().begin()).field("revision", view.revision());
+                  exchange.answer(200, view.revision(), json.end());
+                });
   }
 
   private Consumer<KvView> spans(Exchange exchange, int limit, boolean isTimeline) {

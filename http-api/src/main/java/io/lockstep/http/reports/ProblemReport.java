@@ -1,6 +1,7 @@
 package io.lockstep.http.reports;
 
 import io.lockstep.frontend.request.CycleText;
+import io.lockstep.frontend.request.Durations;
 import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.frontend.request.Times;
 import io.lockstep.frontend.server.Exchange;
@@ -24,10 +25,8 @@ import io.lockstep.kv.lock.Turnover;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.job.JobHealth;
 import io.lockstep.service.job.Timetable;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +35,31 @@ import org.jspecify.annotations.Nullable;
  * Lists deadlocks, overdue grants, locks whose holders keep failing, and the problems of jobs. It
  * reads the state in steps.
  */
-final class ProblemReport {
+public final class ProblemReport {
   private static final int STEP_ITEMS = 1_000;
   private static final int STEP_JOBS = 50;
 
-  private record Item(LockProblem problem, ObjectKind kind, Bytes name, String text) {}
+  /** One problem of one name. */
+  public record Item(LockProblem problem, ObjectKind kind, Bytes name, String text) {}
+
+  /**
+   * The result.
+   *
+   * @param more whether the limit has cut off {@code items}
+   * @param isComplete false if the search for deadlocks has stopped at its limit
+   * @param omitsJobs whether the cluster has had no room to record a job in the last day
+   */
+  public record Found(List<Item> items, boolean more, boolean isComplete, boolean omitsJobs) {
+    JsonWriter write(JsonWriter json) {
+      json.name("items").beginArray();
+      for (Item item : items) {
+        json.begin().field("problem", item.problem().text()).field("kind", item.kind().text());
+        json.key("name", item.name()).field("text", item.text()).end();
+      }
+      json.endArray().field("more", more).field("complete", isComplete);
+      return json.field("jobs_omitted", omitsJobs);
+    }
+  }
 
   private final Exchange exchange;
   private final KvView view;
@@ -58,14 +77,25 @@ final class ProblemReport {
     this.limit = limit;
   }
 
-  void send(DeadlockSearch.Found deadlocks, long wallMillis) {
+  /** A report on all names that the client may read. */
+  public ProblemReport(Exchange exchange, KvView view, int limit) {
+    this(exchange, view, new ReportScope(null, Bytes.EMPTY, /* isExact= */ false), limit);
+  }
+
+  public void find(DeadlockSearch.Found deadlocks, long wallMillis, Consumer<Found> then) {
     Runnable jobs =
         () ->
             scan(
                 STEP_JOBS,
                 view.jobs().jobs().cursor()::nextValue,
                 job -> addIfUnwell(job, wallMillis),
-                () -> answer(deadlocks.isComplete(), wallMillis));
+                () ->
+                    then.accept(
+                        new Found(
+                            items,
+                            more,
+                            deadlocks.isComplete(),
+                            view.jobs().hasOmitted(wallMillis))));
     deadlocks.lasting().stream().filter(view.waiters()::isIntact).forEach(this::addDeadlock);
     scan(
         STEP_ITEMS,
@@ -76,15 +106,7 @@ final class ProblemReport {
 
   private <T> void scan(
       int stepItems, Supplier<@Nullable T> source, Consumer<T> action, Runnable then) {
-    for (int i = 0; i < stepItems; i++) {
-      T next = more ? null : source.get();
-      if (next == null) {
-        then.run();
-        return;
-      }
-      action.accept(next);
-    }
-    exchange.later(() -> scan(stepItems, source, action, then));
+    new Steps(exchange, stepItems).<T>scan(() -> more ? null : source.get(), action, then);
   }
 
   private void addIfUnwell(Job job, long now) {
@@ -108,7 +130,9 @@ final class ProblemReport {
           () ->
               "Overrunning: a run of the job %s has lasted %s, and has refused %s starts"
                   .formatted(
-                      name, text(overrun.durationMillis(now) / 1_000 * 1_000), overrun.refused()));
+                      name,
+                      Durations.text(overrun.durationMillis(now) / 1_000 * 1_000),
+                      overrun.refused()));
     }
     JobCalendar calendar = job.calendar();
     JobSchedule other = health.conflictingSchedule();
@@ -138,7 +162,9 @@ final class ProblemReport {
             .formatted(name, times.text(health.lastExpected()))
         : "Late: the job %s has had no success for %s, and its period is %s"
             .formatted(
-                name, text((now - job.goodMillis()) / 1_000 * 1_000), text(job.everyMillis()));
+                name,
+                Durations.text((now - job.goodMillis()) / 1_000 * 1_000),
+                Durations.text(job.everyMillis()));
   }
 
   private static String skippedText(Job job, JobHealth health) {
@@ -184,12 +210,9 @@ final class ProblemReport {
             hold.owner().isEmpty() ? "a client" : hold.owner(),
             hold.kind() == GuardKind.ONCE ? "claim of" : hold.kind().object().text(),
             hold.name().utf8(),
-            text(Math.ceilDiv(view.knownMillis() - hold.sinceMillis(), 1_000) * 1_000),
-            text(hold.maxHoldMillis()));
-  }
-
-  private static String text(long millis) {
-    return Duration.ofMillis(millis).toString().substring("PT".length()).toLowerCase(Locale.ROOT);
+            Durations.text(
+                Math.ceilDiv(view.elapsedMillisSince(hold.sinceMillis()), 1_000) * 1_000),
+            Durations.text(hold.maxHoldMillis()));
   }
 
   private static String text(JobSchedule schedule) {
@@ -231,16 +254,5 @@ final class ProblemReport {
         items.add(new Item(problem, kind, name, text.get()));
       }
     }
-  }
-
-  private void answer(boolean isComplete, long wallMillis) {
-    JsonWriter json = exchange.json().begin().name("items").beginArray();
-    for (Item item : items) {
-      json.begin().field("problem", item.problem().text()).field("kind", item.kind().text());
-      json.key("name", item.name()).field("text", item.text()).end();
-    }
-    json.endArray().field("more", more).field("complete", isComplete);
-    json.field("jobs_omitted", view.jobs().hasOmitted(wallMillis));
-    exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
   }
 }

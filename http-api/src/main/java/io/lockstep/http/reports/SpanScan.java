@@ -78,6 +78,7 @@ final class SpanScan {
   private MapCursor<?, Waiter> waiters = WaitQueue.EMPTY.connected().cursor();
   private long revision;
   private long revisionMillis;
+  private long revisionClusterMillis;
   private Iterator<Event> events = Collections.emptyIterator();
 
   SpanScan(Exchange exchange, KvView view, ReportScope scope, long sinceMillis, Report report) {
@@ -107,6 +108,7 @@ final class SpanScan {
       } else if (revision >= firstRevision) {
         Revision next = log.at(revision--);
         revisionMillis = next.stamp().timeMillis();
+        revisionClusterMillis = next.clusterTimeMillis();
         events = next.events().iterator();
       } else {
         answer();
@@ -119,15 +121,15 @@ final class SpanScan {
   private void readPresent() {
     Grant grant = grants.nextValue();
     Waiter waiter = waiters.nextValue();
-    long now = view.knownMillis();
     if (grant != null) {
       report.add(
           new Span(
               name,
               grant.request().owner(),
               Outcome.GRANTED,
-              grant.waitedMillis(),
-              now - grant.sinceMillis(),
+              view.stops()
+                  .elapsedMillis(grant.sinceMillis() - grant.waitedMillis(), grant.sinceMillis()),
+              view.elapsedMillisSince(grant.sinceMillis()),
               nowMillis(view)));
     }
     if (waiter != null) {
@@ -136,7 +138,7 @@ final class SpanScan {
               name,
               waiter.request().owner(),
               null,
-              now - waiter.sinceMillis(),
+              view.elapsedMillisSince(waiter.sinceMillis()),
               0,
               nowMillis(view)));
     }
@@ -157,13 +159,14 @@ final class SpanScan {
       LockName lock = new LockName(end.kind(), end.name());
       if (scope.covers(lock) && names.mayRead(lock)) {
         String owner = times.outcome().hasGrant() ? end.owner() : times.waiter();
+        LockTimes real = times.including(view.stops(), revisionClusterMillis);
         report.add(
             new Span(
                 end.name(),
                 owner,
                 times.endsDeadlock() ? Outcome.DEADLOCK : times.outcome(),
-                times.waitedMillis(),
-                times.heldMillis(),
+                real.waitedMillis(),
+                real.heldMillis(),
                 revisionMillis));
       }
     }

@@ -159,7 +159,7 @@ record GroupStatus(KvView view, ShardGroup group) {
       json.field("state", !grant.isMoving() ? "owned" : isOverdue(shard) ? "overdue" : "moving")
           .field("worker", grant.worker())
           .field("token", grant.token())
-          .field("held_ms", Math.max(0, view.knownMillis() - grant.sinceMillis()));
+          .field("held_ms", Math.max(0, view.elapsedMillisSince(grant.sinceMillis())));
     } else if (reservedFor != null) {
       json.field("state", "reserved").field("worker", reservedFor);
     } else {
@@ -170,7 +170,7 @@ record GroupStatus(KvView view, ShardGroup group) {
       json.field("failing", given.isFailing(view.knownMillis()))
           .field("last_error", given.report().reason())
           .field("failed_worker", given.report().worker())
-          .field("failed_ms", Math.max(0, view.knownMillis() - given.report().millis()));
+          .field("failed_ms", Math.max(0, view.elapsedMillisSince(given.report().millis())));
     }
     json.end();
   }

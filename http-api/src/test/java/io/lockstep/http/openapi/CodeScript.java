@@ -117,6 +117,7 @@ final class CodeScript {
       String future = "/v1/lock-reports/" + report + "?min_revision=99999";
       expectProblem("revision-not-reached", "GET", future, "", "Request-Timeout: 100ms");
     }
+    expectSuccess("GET", "/v1/findings", "");
     expectSuccess("GET", "/v1/changes/?prefix&kind=lock", "");
   }
 

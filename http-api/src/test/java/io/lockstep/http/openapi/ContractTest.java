@@ -357,6 +357,7 @@ class ContractTest {
       }
       node.recovery = RecoveryStatus.UNVERIFIED;
       contract.request(node.client(), 503, "GET", "/v1/cluster", "");
+      contract.request(node.client(), 503, "GET", "/v1/findings", "");
     }
   }
 

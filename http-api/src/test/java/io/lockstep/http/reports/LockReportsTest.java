@@ -20,6 +20,7 @@ import io.lockstep.kv.watch.LockTimes;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.testing.Waiting;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -237,5 +238,31 @@ class LockReportsTest {
 
     assertEquals("jam", first.get("name").asText());
     assertEquals(30, first.get("waiting").asInt());
+  }
+
+  @Test
+  void historyAndRankingIncludeAnOutage() throws IOException {
+    users.mode(AuthMode.OFF);
+    JsonNode first = acquire("l", "first");
+    acquire("l", "second");
+    acquire("kept", "third");
+    long before = get("/v1/cluster").get("cluster_time_ms").asLong();
+    Waiting.until(
+        "cluster time advances", () -> get("/v1/cluster").get("cluster_time_ms").asLong() > before);
+
+    node.skipWallTime(Duration.ofMinutes(20));
+    http.post("/v1/locks/l:release", "{\"token\":" + first.get("token") + "}");
+
+    JsonNode changes = get("/v1/changes/l?kind=lock").get("changes");
+    assertEquals(20, minutes(changes.at("/0/held_ms")), changes::toString);
+    assertEquals(20, minutes(changes.at("/1/waited_ms")), changes::toString);
+    assertEquals(0, minutes(changes.at("/1/held_ms")), changes::toString);
+    assertEquals(20, minutes(get("/v1/changes/kept?kind=lock").at("/changes/0/held_ms")));
+    assertEquals(20, minutes(get("/v1/lock-reports/top").at("/items/0/waited_ms")));
+  }
+
+  /** Rounds to ten minutes, which hides the time that the test itself takes. */
+  private static long minutes(JsonNode millis) {
+    return Math.round(millis.longValue() / 600_000.0) * 10;
   }
 }

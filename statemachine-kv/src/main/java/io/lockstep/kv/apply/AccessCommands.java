@@ -25,6 +25,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.AccessChanged;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
+import io.lockstep.kv.watch.Stops;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,15 +33,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies changes to users, roles, tokens and the {@link AuthMode}. */
 final class AccessCommands {
-  /** A shorter lag can come from the wait of a command between its two readings of clocks. */
-  private static final long STOP_MILLIS_MIN = 1_000;
-
   private AccessCommands() {}
 
   /** Lets all tokens age by the time that cluster time has lost against the wall time. */
   static void countStop(Draft draft, long lagMillis) {
     AccessTable table = draft.access.table();
-    if (draft.level >= Level.TENTH && lagMillis >= STOP_MILLIS_MIN && table.userCount() > 0) {
+    if (draft.level >= Level.TENTH && lagMillis >= Stops.MILLIS_MIN && table.userCount() > 0) {
       draft.access = draft.access.with(table.afterStop(lagMillis));
     }
   }

@@ -413,4 +413,9 @@ public record State(
         .add(members.digest())
         .value();
   }
+
+  /** The real time from a cluster time to that of the last entry. */
+  public long elapsedMillisSince(long sinceMillis) {
+    return log().clock().stops().elapsedMillis(sinceMillis, clusterTimeMillis());
+  }
 }

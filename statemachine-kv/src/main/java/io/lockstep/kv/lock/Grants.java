@@ -113,8 +113,13 @@ public final class Grants implements MapEntries<TicketId, Grant> {
 
   /** The first {@code max} grants, in the order of their tickets. */
   public List<Grant> first(int max) {
+    return first(null, max);
+  }
+
+  /** As {@link #first(int)}, from the ticket {@code from} on if that is not null. */
+  public List<Grant> first(@Nullable TicketId from, int max) {
     List<Grant> first = new ArrayList<>(Math.min(max, size()));
-    for (Grant grant : byTicket.values()) {
+    for (Grant grant : (from == null ? byTicket : byTicket.startingAt(from)).values()) {
       if (first.size() >= max) {
         break;
       }

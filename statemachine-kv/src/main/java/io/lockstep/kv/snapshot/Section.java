@@ -21,6 +21,7 @@ import io.lockstep.kv.tree.TreeTableCodec;
 import io.lockstep.kv.watch.EventLogCodec;
 import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.kv.watch.RevisionClock.SetBack;
+import io.lockstep.kv.watch.Stops;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.spi.ItemReader;
@@ -227,6 +228,7 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
     item.varint(clock.wallMillis()).varint(clock.clusterTimeMillis()).varint(clock.firstMillis());
     if (state.level() >= Level.ELEVENTH) {
       item.varint(clock.setBack().millis()).varint(clock.setBack().term());
+      clock.stops().write(item);
     }
     out.end();
   }
@@ -240,8 +242,10 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
         state.level >= Level.ELEVENTH
             ? new SetBack(Fields.number(item), item.varint())
             : SetBack.NONE;
+    Stops stops = state.level >= Level.ELEVENTH ? Stops.read(item) : Stops.NONE;
     state.log =
-        state.log.withClock(new RevisionClock(wallMillis, clusterTimeMillis, firstMillis, setBack));
+        state.log.withClock(
+            new RevisionClock(wallMillis, clusterTimeMillis, firstMillis, setBack, stops));
     item.end();
   }
 

@@ -60,6 +60,17 @@ public record LockTimes(
     return new LockTimes(outcome, waitedMillis, heldMillis, waiter, stated);
   }
 
+  /** Returns these times with the stops in them, for an event at the cluster time {@code end}. */
+  public LockTimes including(Stops stops, long end) {
+    long granted = end - heldMillis;
+    return new LockTimes(
+        outcome,
+        stops.elapsedMillis(granted - waitedMillis, granted),
+        stops.elapsedMillis(granted, end),
+        waiter,
+        result);
+  }
+
   /** Whether a wait has ended in a deadlock, by the cluster or by its client. */
   public boolean endsDeadlock() {
     return outcome == Outcome.DEADLOCK || (outcome == Outcome.GAVE_UP && result.isKnown());

@@ -12,9 +12,9 @@ import io.lockstep.kv.map.Digest;
  * @param setBack always {@link SetBack#NONE} below level 11
  */
 public record RevisionClock(
-    long wallMillis, long clusterTimeMillis, long firstMillis, SetBack setBack) {
+    long wallMillis, long clusterTimeMillis, long firstMillis, SetBack setBack, Stops stops) {
   /** The clock before the first reading. */
-  public static final RevisionClock UNSET = new RevisionClock(0, 0, 0, SetBack.NONE);
+  public static final RevisionClock UNSET = new RevisionClock(0, 0, 0, SetBack.NONE, Stops.NONE);
 
   /**
    * How far the wall time was set back in one term, and has not been set forward again. A gain up
@@ -31,18 +31,24 @@ public record RevisionClock(
 
   /** Returns this clock after a reading of {@code wall} at the cluster time {@code now}. */
   public RevisionClock set(long wall, long now) {
-    return new RevisionClock(wall, now, isSet() ? firstMillis : wall, setBack);
+    return new RevisionClock(wall, now, isSet() ? firstMillis : wall, setBack, stops);
   }
 
-  /** As {@link #set}, and records how far the readings of {@code term} have gone back. */
+  /**
+   * As {@link #set}, and records a stop, or how far the readings of {@code term} have gone back.
+   */
   public RevisionClock setInTerm(long wall, long now, long term) {
     long back = isSet() ? wallMillisAt(now) + setBack.millis() - wall : 0;
     return new RevisionClock(
-        wall, now, isSet() ? firstMillis : wall, back > 0 ? new SetBack(back, term) : SetBack.NONE);
+        wall,
+        now,
+        isSet() ? firstMillis : wall,
+        back > 0 ? new SetBack(back, term) : SetBack.NONE,
+        stops.plus(now, stopMillis(wall, now)));
   }
 
   public RevisionClock withoutSetBack() {
-    return new RevisionClock(wallMillis, clusterTimeMillis, firstMillis, SetBack.NONE);
+    return new RevisionClock(wallMillis, clusterTimeMillis, firstMillis, SetBack.NONE, stops);
   }
 
   /** The wall-clock time at the cluster time {@code now}. The clock must be set. */
@@ -64,6 +70,7 @@ public record RevisionClock(
 
   Digest addTo(Digest digest) {
     Digest read = isSet() ? digest.add(wallMillis).add(clusterTimeMillis).add(firstMillis) : digest;
-    return setBack.millis() == 0 ? read : read.add(setBack.millis()).add(setBack.term());
+    return stops.addTo(
+        setBack.millis() == 0 ? read : read.add(setBack.millis()).add(setBack.term()));
   }
 }

@@ -1,6 +1,8 @@
 package io.lockstep.kv.model;
 
 import io.lockstep.kv.command.Stamp;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The time and author that the next revision gets. */
 final class ModelClock {
@@ -19,6 +21,10 @@ final class ModelClock {
   /** The principal of the request that is executed; that of the nodes at all other times. */
   String principal = "lockstep";
 
+  private record Stop(long at, long millis) {}
+
+  private final List<Stop> stops = new ArrayList<>();
+
   ModelClock(KvModel model) {
     this.model = model;
   }
@@ -34,10 +40,24 @@ final class ModelClock {
       leadMax = model.level < 11 || reading == 0 ? lead : Math.max(leadMax, lead);
       if (model.level >= 10 && reading > 0 && lag >= 1_000) {
         model.access.countStop(lag);
+        if (model.level >= 11) {
+          stops.add(new Stop(model.now, lag));
+        }
       }
       reading = wallMillis;
       readAt = model.now;
     }
+  }
+
+  /** The time since a cluster time, with those of the last 64 stops that came later. */
+  long elapsedSince(long since) {
+    return model.now
+        - since
+        + stops.reversed().stream()
+            .limit(64)
+            .filter(stop -> stop.at > since)
+            .mapToLong(Stop::millis)
+            .sum();
   }
 
   /** The present time by the last reading; 0 without one. */

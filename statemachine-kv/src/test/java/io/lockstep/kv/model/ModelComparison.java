@@ -252,7 +252,7 @@ public final class ModelComparison {
         lock.name,
         latest == null ? LockMode.EXCLUSIVE : latest.mode(),
         lastDue == null ? null : model.locks.results.holderInfo(lastDue),
-        lastDue == null ? 0 : model.now - lastDue.since(),
+        lastDue == null ? 0 : model.clock.elapsedSince(lastDue.since()),
         latest == null ? Bytes.EMPTY : latest.value(),
         lock.grants.size(),
         lock.grants.stream()
@@ -276,7 +276,7 @@ public final class ModelComparison {
                 new SemaphoreView.PermitHolder(
                     model.locks.results.holderInfo(grant),
                     grant.waiter().acquire.request().permits().count(),
-                    model.now - grant.since()))
+                    model.clock.elapsedSince(grant.since())))
             .toList(),
         lock.queue.size(),
         lock.queue.stream()
@@ -292,7 +292,7 @@ public final class ModelComparison {
         waiter.acquire.request().mode(),
         waiter.acquire.request().owner(),
         waiter.lease(),
-        model.now - waiter.since,
+        model.clock.elapsedSince(waiter.since),
         waiter.acquire.request().priority(),
         waiter.deadline() - model.now,
         waiter.requests.stream().map(request -> request.acquire.nonce()).toList(),

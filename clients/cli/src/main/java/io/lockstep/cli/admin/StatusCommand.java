@@ -9,11 +9,13 @@ import io.lockstep.cli.common.PlainArguments;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +25,15 @@ import picocli.CommandLine.Command;
 @Command(
     description = {
       "Show the members, the leader and the problems of the cluster.",
-      "If you may list the groups of shards, the command also names up to ten groups with"
-          + " shards that are unowned, overdue, failing, given back or long reserved.",
-      "Of the locks that you may read, it names deadlocks, overdue holders, and holders and leaders"
-          + " that keep failing.",
+      "It also names the problems of the locks, jobs, groups of shards, sequences and quotas that"
+          + " you may read.",
       "The command shows the view of the first node that responds. The exit status is 69 if"
           + " that node knows no leader, and 1 if the endpoints belong to more than one"
           + " cluster."
     })
 public final class StatusCommand extends AdminCommand implements PlainArguments.Receiver {
+  private static final Duration FINDINGS_TIMEOUT_MAX = Duration.ofSeconds(5);
+
   @Override
   public boolean setOperands(List<String> operands) {
     return operands.isEmpty();
@@ -50,11 +52,7 @@ public final class StatusCommand extends AdminCommand implements PlainArguments.
       throw failure;
     }
     requireOneCluster(cluster);
-    List<String> warnings = new ArrayList<>(ClusterWarnings.of(cluster));
-    if (cluster.has("leader") && !cluster.flag("migrating")) {
-      warnings.addAll(new ShardWarnings(api(), settings().timeout()).read());
-      warnings.addAll(LockWarnings.read(api(), settings().timeout(), null, null));
-    }
+    List<String> warnings = addFindings(cluster);
     if (output().isJson()) {
       output().json(cluster.put("warnings", warnings));
     } else {
@@ -69,6 +67,24 @@ public final class StatusCommand extends AdminCommand implements PlainArguments.
       }
     }
     return cluster.has("leader") ? ExitStatus.OK : ExitStatus.UNREACHABLE;
+  }
+
+  /** Adds the node's findings to its view, and returns their texts. */
+  private List<String> addFindings(Json cluster) {
+    Duration timeout = Collections.min(List.of(settings().timeout(), FINDINGS_TIMEOUT_MAX));
+    try {
+      List<Json> findings =
+          api().call(ApiRequest.get("/v1/findings").timeout(timeout)).json().list("findings");
+      cluster.put("findings", findings);
+      return findings.stream().map(finding -> finding.text("text")).toList();
+    } catch (LockstepException e) {
+      List<String> warnings = new ArrayList<>();
+      cluster.list("warnings").forEach(warning -> warnings.add(warning.asText()));
+      warnings.add(
+          "%s has not reported all its problems (%s). Try again, or ask another member."
+              .formatted(cluster.text("node"), e.code()));
+      return warnings;
+    }
   }
 
   /** The view of one node would advise to start the members that run in the other cluster. */
@@ -121,9 +137,9 @@ public final class StatusCommand extends AdminCommand implements PlainArguments.
       output()
           .line(
               "Tree     "
-                  + Text.count(state.number("tree_nodes"), "node")
+                  + Text.count(state.number("tree_nodes"), "znode")
                   + ", "
-                  + Text.count(state.number("tree_sessions"), "session"));
+                  + Text.count(state.number("tree_sessions"), "ZooKeeper session"));
     }
     printLeaps(state);
     output().line("History  from revision " + cluster.number("oldest_revision") + reach(cluster));

@@ -1,6 +1,5 @@
 package io.lockstep.cli.locks;
 
-import io.lockstep.cli.admin.LockWarnings;
 import io.lockstep.cli.common.AdminCommand;
 import io.lockstep.cli.common.Color;
 import io.lockstep.cli.common.ExitStatus;
@@ -11,6 +10,7 @@ import io.lockstep.cli.common.Text;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,7 +58,7 @@ public abstract class ShowCommand extends AdminCommand {
     String target = "/v1/" + kind + "s/" + ApiRequest.escape(name);
     Json status = status(target);
     List<Json> history = get(target + "?history=true", consistency).list("history");
-    List<String> warnings = LockWarnings.read(api(), settings().timeout(), kind, name);
+    List<String> warnings = problems();
     if (output().isJson()) {
       output().json(status.put("history", history).put("warnings", warnings));
       return ExitStatus.OK;
@@ -76,6 +76,19 @@ public abstract class ShowCommand extends AdminCommand {
     printWaiters(status);
     printHistory(history);
     return ExitStatus.OK;
+  }
+
+  /** The node's descriptions of the problems of this name. */
+  private List<String> problems() {
+    ApiRequest request =
+        ApiRequest.get("/v1/lock-reports/problems").query("kind", kind).query("name", name);
+    Json report = send(request.query("consistency", "stale"));
+    List<String> texts = new ArrayList<>();
+    report.list("items").forEach(item -> texts.add(item.text("text") + "."));
+    if (report.flag("more") || !report.flag("complete")) {
+      texts.add("The node has stopped its search at a limit, so it may have missed a problem.");
+    }
+    return texts;
   }
 
   private Json status(String target) {

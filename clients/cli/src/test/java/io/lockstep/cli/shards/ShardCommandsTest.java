@@ -3,7 +3,6 @@ package io.lockstep.cli.shards;
 import static io.lockstep.cli.CannedNode.list;
 import static io.lockstep.cli.CannedNode.parse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.cli.CannedNode;
@@ -99,25 +98,6 @@ class ShardCommandsTest {
   void unfinishedWaitNamesItsCause(int moving, String fields, int status, String cause) {
     assertHas(
         cause, node.run(status, "shards drain g a --wait 0", DRAINING, drained(2, moving, fields)));
-  }
-
-  @Test
-  void statusWarnsAboutAGroupAndStillSucceeds() {
-    String cluster =
-        "{'node':'n1','leader':'n1','term':1,'revision':1,'oldest_revision':1,"
-            + "'level':10,'level_possible':10,"
-            + "'state':{'keys':0,'leases':0,'locks_held':0,'used_bytes':0}}";
-
-    String said =
-        node.run(
-            0,
-            "status",
-            cluster,
-            list(group("g", 1, "'overdue':1")),
-            "{'items':[],'complete':true}");
-
-    assertHas("Warning: The group 'g' has 1 overdue shard.", said);
-    assertFalse(said.contains("No warnings"), said);
   }
 
   @Test

@@ -47,7 +47,13 @@ export function url(path, query = {}) {
 /** The URL of a key or prefix. The key is in the query, because browsers resolve ".." in a path. */
 export const keyUrl = (path, key, query) => url(path, { key_b64: toBase64Url(key), ...query });
 
-export const nameUrl = (path, name, query) => url(`${path}/${percentEncode(name).replaceAll("/", "%2F")}`, query);
+const pathOf = (collection, name) => `${collection}/${percentEncode(name).replaceAll("/", "%2F")}`;
+
+/** The URL of an object. Browsers resolve the names "." and ".." in a path, so these go into the query. */
+export const nameUrl = (collection, name, query) =>
+  (name === "." || name === ".." ? url(`${collection}/`, { name_b64: toBase64Url(name), ...query }) : url(pathOf(collection, name), query));
+
+export const verbUrl = (collection, name, verb) => `${pathOf(collection, name)}:${verb}`;
 
 function problemOf({ status, headers }, text) {
   if (!headers.has("Lockstep-Node") && !headers.get("Content-Type")?.includes("problem+json")) {

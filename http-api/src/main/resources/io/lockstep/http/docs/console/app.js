@@ -1,6 +1,7 @@
 // The frame of the console: navigation, sign-in, the header, and the view that the address names.
 import { token } from "./api.js";
 import { Changes } from "./changes.js";
+import { Findings } from "./findings.js";
 import { Health } from "./health.js";
 import { Ids } from "./ids.js";
 import { Jobs } from "./jobs.js";
@@ -76,7 +77,7 @@ function Content({ session, route }) {
     return html`<${SignIn} problem=${session.problem} />`;
   }
   if (!session.auth) {
-    return null;
+    return html`<${Findings} findings=${session.findings ?? []} />`;
   }
   if (!view || !mayOpen(view, session)) {
     return html`<${Note}>${view ? "Your user may not read these objects." : "The console has no such view."}<//>`;

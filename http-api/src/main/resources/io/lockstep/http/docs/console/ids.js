@@ -1,5 +1,5 @@
 // Lists the sequences and the pools of worker ids, and sets the maximum and the next id of a sequence.
-import { nameUrl, read, url } from "./api.js";
+import { read, url, verbUrl } from "./api.js";
 import { command, CommandLine } from "./command.js";
 import { Action, Confirm } from "./dialog.js";
 import { count, fullTime, number } from "./format.js";
@@ -54,7 +54,7 @@ function SetSequence({ sequence: { name, state, max: oldMax, reserved_below: end
   const [wantedMax, next] = [typedMax, typedNext].map(digitsOf);
   const max = wantedMax === oldMax ? "" : wantedMax;
   const force = Boolean(next) && chosen.includes(FORCE);
-  const run = (send) => send("POST", `${nameUrl("/v1/ids", name)}:set`, { max: max || undefined, next: next || undefined, force });
+  const run = (send) => send("POST", verbUrl("/v1/ids", name, "set"), { max: max || undefined, next: next || undefined, force });
   const done = (result) => (result.state === "waiting"
     ? `${label(name)} still refuses ids.`
     : `${label(name)} has reserved the ids below ${id(result.reserved_below)}.`);

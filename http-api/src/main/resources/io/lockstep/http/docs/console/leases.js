@@ -6,7 +6,7 @@ import { useLive, useSession } from "./live.js";
 import { timeLeft } from "./locks.js";
 import { bytesOf, elementOf, fromText } from "./names.js";
 import { keyLink, link } from "./route.js";
-import { Badge, Card, Facts, Filter, html, Loaded, Name, Note, Pages, Table, Text, textIfAny } from "./ui.js";
+import { Badge, Card, Facts, Filter, html, Loaded, Name, Note, pageOf, Pages, Table, Text, textIfAny } from "./ui.js";
 
 const ROWS_MAX = 100;
 
@@ -45,16 +45,21 @@ function groupOf({ preview = [] }) {
   return name && html`<${Name} name=${name} href=${link("shards", name)} />`;
 }
 
-function Attached({ title, names, linkTo }) {
+function Attached({ route: { name: id, query }, field, names }) {
+  const [title, linkTo] = ATTACHED[field];
+  const { rows, first, next } = pageOf(names, query[field]);
+  const at = (offset) => link("leases", id, { ...query, [field]: offset });
   return names.length > 0 && html`
-    <${Card} title=${title} aside=${names.length > ROWS_MAX && `the first ${ROWS_MAX}`}>
+    <${Card} title=${title} aside=${names.length > rows.length && `${number(first + 1)} to ${number(first + rows.length)} of ${number(names.length)}`}>
       <ul class="entries">
-        ${names.slice(0, ROWS_MAX).map(elementOf).map((name) => html`<li><${Name} name=${name} href=${linkTo(name)} /></li>`)}
+        ${rows.map(elementOf).map((name) => html`<li><${Name} name=${name} href=${linkTo(name)} /></li>`)}
       </ul>
+      <${Pages} first=${first > 0 && at()} next=${next && at(next)} />
     <//>`;
 }
 
-function Lease({ id }) {
+function Lease({ route }) {
+  const id = route.name;
   const session = useSession();
   const live = useLive(() => readIfExists(nameUrl("/v1/leases", id, { attached: true })), [id]);
   const facts = (lease) => ({
@@ -70,7 +75,7 @@ function Lease({ id }) {
     <div class="title"><h1><a href=${link("leases")}>Leases</a> / <${Name} name=${id} /></h1></div>
     <${Loaded} live=${live}>${(lease) => !lease ? html`<${Note}>This lease has ended, or never existed.<//>` : html`
       <section class="card"><${Facts} of=${facts(lease)} /></section>
-      ${Object.entries(ATTACHED).map(([field, [title, linkTo]]) => html`<${Attached} title=${title} names=${lease[field]} linkTo=${linkTo} />`)}`}
+      ${Object.keys(ATTACHED).map((field) => html`<${Attached} route=${route} field=${field} names=${lease[field]} />`)}`}
     <//>
     <${CommandLine} line=${command("lease show", [id], { stale: !session.hasLeader })} />`;
 }
@@ -110,4 +115,4 @@ function LeaseList({ query: { label = "", after } }) {
     <${CommandLine} line=${command("lease list", [], { label, mine, stale: !session.hasLeader })} />`;
 }
 
-export const Leases = ({ route }) => (route.name ? html`<${Lease} id=${route.name} />` : html`<${LeaseList} query=${route.query} />`);
+export const Leases = ({ route }) => (route.name ? html`<${Lease} route=${route} />` : html`<${LeaseList} query=${route.query} />`);

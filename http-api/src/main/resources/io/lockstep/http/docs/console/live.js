@@ -10,12 +10,16 @@ export const Session = createContext();
 
 export const useSession = () => useContext(Session);
 
-/** Reads the user, the health of the node, and the members if the user may see them. */
+/** Reads the user, the node's findings, and the members if the user may see them. */
 async function readSession() {
-  const [{ headers, text }, ready] = await Promise.all([
-    request(url("/v1/auth", { permissions: true, consistency: "stale" })),
-    get("/readyz?verbose").catch((problem) => (problem.body.checks ? problem.body : Promise.reject(problem))),
-  ]);
+  const [user, found] = await Promise.allSettled([request(url("/v1/auth", { permissions: true, consistency: "stale" })), get("/v1/findings")]);
+  const findings = found.value?.findings;
+  if (user.reason || found.reason) {
+    // A node that serves no data still says why.
+    throw Object.assign(user.reason ?? found.reason, { findings });
+  }
+  const { headers, text } = user.value;
+  const has = (code) => findings.some((finding) => finding.code === code);
   const auth = JSON.parse(text);
   const may = permissionsOf(auth);
   const cluster = may.any("cluster", "read") ? await get("/v1/cluster") : undefined;
@@ -23,8 +27,9 @@ async function readSession() {
     auth,
     may,
     cluster,
-    checks: ready.checks,
-    hasLeader: cluster ? cluster.leader !== null : ready.checks.some(({ name, ok }) => name === "leader" && ok),
+    findings,
+    hasLeader: !has("no-leader"),
+    isCurrent: !has("no-leader") && !has("no-majority") && !has("node-not-ready"),
     node: headers.get("Lockstep-Node"),
     revision: Number(headers.get("Lockstep-Revision")),
     // NaN if no leader has confirmed the state of the node since its start.
@@ -34,7 +39,7 @@ async function readSession() {
 
 /**
  * Returns the session, which is read every two seconds while the tab is visible. `tick` counts the
- * reads. After a failed read the session has a `problem`, and keeps its last data.
+ * reads. After a failed read the session has a `problem`, and keeps its last data, except the findings.
  */
 export function useLiveSession() {
   const [session, setSession] = useState({ tick: 0 });
@@ -52,7 +57,7 @@ export function useLiveSession() {
     };
     readSession().then(
       (next) => show(() => next),
-      (problem) => show((last) => ({ ...(problem.status !== 401 && last), problem, hasLeader: false })),
+      (problem) => show((last) => ({ ...(problem.status !== 401 && last), problem, hasLeader: false, findings: problem.findings ?? [] })),
     );
     document.addEventListener("visibilitychange", whenVisible);
     return () => {

@@ -8,21 +8,21 @@ import { Card, html, Note, Text, Warning } from "./ui.js";
 /** The node reads all locks for this report, so the page asks less often than for others. */
 const TICKS = 3;
 
-/** The problems that only jobs have, each with its words after a number. */
-export const JOB_PROBLEMS = { late: "late", failing: "failing", overrunning: "overrunning", conflicting: "with conflicting schedules" };
+/** The problems that only jobs have. */
+const JOB_PROBLEMS = new Set(["late", "failing", "overrunning", "conflicting"]);
 
 /** A once and a lock can have the same name, so the address of a job has its kind. */
 function detailsOf(item) {
   const { kind, problem } = item;
   const name = bytesOf(item, "name");
-  return kind === "once" || problem in JOB_PROBLEMS ? link("jobs", name, { kind }) : link(`${kind}s`, name);
+  return kind === "once" || JOB_PROBLEMS.has(problem) ? link("jobs", name, { kind }) : link(`${kind}s`, name);
 }
 
 export function LockProblems({ kind, name, prefix }) {
   const { tick } = useSession();
   const { data } = useLive(
     () => read(url("/v1/lock-reports/problems", { kind, name, prefix })), [kind, name, prefix], Math.floor(tick / TICKS));
-  const groups = Map.groupBy(data?.items ?? [], (item) => (item.problem in JOB_PROBLEMS ? "jobs" : "locks"));
+  const groups = Map.groupBy(data?.items ?? [], (item) => (JOB_PROBLEMS.has(item.problem) ? "jobs" : "locks"));
   return [...groups].map(([objects, items]) => html`
     <${Card} key=${objects} title="Problems of ${objects}">
       ${items.map((item) => html`

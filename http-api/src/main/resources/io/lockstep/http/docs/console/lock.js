@@ -10,25 +10,25 @@ import { bytesOf, fromText } from "./names.js";
 import { DELAY_LEFT_MILLIS_MIN, EndDelay, readStatus, Release } from "./release.js";
 import { link } from "./route.js";
 import { Timeline } from "./timeline.js";
-import { Badge, Card, html, Loaded, Name, Note, Table, textIfAny } from "./ui.js";
+import { Badge, Card, html, Loaded, Name, Note, pageOf, Pages, Table, textIfAny } from "./ui.js";
 import { Value } from "./value.js";
-
-const ROWS_MAX = 100;
 
 const userOf = (client) => textIfAny(client.user);
 
-async function readLock(view, name) {
-  const [lock, { history }] = await Promise.all([readStatus(readIfExists, view, name), read(nameUrl(`/v1/${view}`, name, { history: true }))]);
+async function readLock(view, name, from) {
+  const [lock, { history }] = await Promise.all([readStatus(readIfExists, view, name, from), read(nameUrl(`/v1/${view}`, name, { history: true }))]);
   return { ...lock, history: history.toReversed() };
 }
 
-/** A table with the first rows of `total`. */
-const Clients = ({ title, rows, total = rows.length, action, ...table }) => html`
-  <${Card} title=${title} aside=${total > ROWS_MAX ? `the first ${ROWS_MAX} of ${number(total)}` : action}>
-    <${Table} rows=${rows.slice(0, ROWS_MAX)} ...${table} />
+/** A table with some rows of `total`. */
+const Clients = ({ title, rows, total = rows.length, action, pages, ...table }) => html`
+  <${Card} title=${title} aside=${total > rows.length ? `${number(rows.length)} of ${number(total)}` : action}>
+    <${Table} rows=${rows} ...${table} />
+    <${Pages} ...${pages} />
   <//>`;
 
-function Holders({ view, name, lock }) {
+/** The node lists 1,000 holders from the ticket `from` on. The page divides them further. */
+function Holders({ route: { view, name, query }, lock }) {
   const session = useSession();
   const mayForce = session.may.name(KINDS[view].on, "admin", name);
   const lease = ({ lease }) =>
@@ -39,22 +39,27 @@ function Holders({ view, name, lock }) {
     Permits: view === "semaphores" && ((holder) => holder.permits),
     "Held for": (holder) => elapsed(holder.held_for_ms),
     "Time left": (holder) => timeLeft(holder, session),
-    Token: (holder) => holder.token,
+    "Fencing token": (holder) => holder.token,
     Lease: lease,
     "": mayForce && ((holder) => html`
-      <${Action} danger dialog=${() => html`<${Release} view=${view} name=${name} holder=${holder} />`}>Release by force<//>`),
+      <${Action} danger dialog=${() => html`<${Release} view=${view} name=${name} holder=${holder} from=${query.from} />`}>Release by force<//>`),
   };
-  const empty = lock.opens_in_ms ? `Nobody. A lock delay keeps it closed for ${duration(lock.opens_in_ms)}.` : "Nobody.";
+  const empty = lock.holder_count > 0 ? "The holders of this page have left." : lock.opens_in_ms ? `Nobody. A lock delay keeps it closed for ${duration(lock.opens_in_ms)}.` : "Nobody.";
   const endDelay = mayForce && lock.holder_count === 0 && lock.opens_in_ms >= DELAY_LEFT_MILLIS_MIN && html`
     <${Action} danger dialog=${() => html`<${EndDelay} view=${view} name=${name} last=${lock.history[0]} />`}>End the delay<//>`;
+  const { rows, first, next } = pageOf(lock.holders, query.holders);
+  const at = (from, holders) => link(view, name, { ...query, from, holders });
+  const pages = { first: (first > 0 || query.from) && at(), next: next ? at(query.from, next) : lock.holders_next && at(lock.holders_next) };
   return html`
-    <${Clients} title=${view === "elections" ? "Leader" : "Holders"} rows=${lock.holders} total=${lock.holder_count}
+    <${Clients} title=${view === "elections" ? "Leader" : "Holders"} rows=${rows} pages=${pages} total=${lock.holder_count}
       id=${(holder) => holder.lease} columns=${columns} empty=${empty} action=${endDelay} />`;
 }
 
-function Queue({ view, lock }) {
+function Queue({ route: { view, name, query }, lock }) {
+  const { rows, first, next } = pageOf(lock.queue, query.queue);
+  const at = (queue) => link(view, name, { ...query, queue });
   const columns = {
-    Waiter: (waiter, i) => html`<small>${i + 1}.</small> ${ownerCell(waiter)} ${waiter.away && html`<${Badge}>disconnected<//>`}`,
+    Waiter: (waiter, i) => html`<small>${first + i + 1}.</small> ${ownerCell(waiter)} ${waiter.away && html`<${Badge}>disconnected<//>`}`,
     User: userOf,
     Mode: view === "locks" && ((waiter) => waiter.mode),
     Priority: view === "elections" && ((waiter) => waiter.priority),
@@ -63,7 +68,7 @@ function Queue({ view, lock }) {
     "Gives up in": (waiter) => duration(waiter.remaining_wait_ms),
   };
   return html`
-    <${Clients} title="Queue" rows=${lock.queue} total=${lock.queue_length} id=${(waiter) => waiter.ticket}
+    <${Clients} title="Queue" rows=${rows} pages=${{ first: first > 0 && at(), next: next && at(next) }} total=${lock.queue_length} id=${(waiter) => waiter.ticket}
       columns=${columns} empty="Nobody waits." />`;
 }
 
@@ -74,7 +79,7 @@ function LastHolders({ lock }) {
     User: userOf,
     "Held for": (past) => elapsed(past.held_for_ms),
     Ended: (past) => `${duration(past.ended_ms_ago)} ago`,
-    Token: (past) => past.token,
+    "Fencing token": (past) => past.token,
     End: (past) => html`<${Badge} tone=${tones[past.end]}>${past.end}<//> ${textIfAny(past.reason)}`,
   };
   return html`
@@ -86,20 +91,20 @@ export function Lock({ route }) {
   const { view, name } = route;
   const { may, hasLeader } = useSession();
   const allowed = may.name(KINDS[view].on, "read", name);
-  const live = useLive(async () => allowed && readLock(view, name), [view, name, allowed]);
+  const live = useLive(async () => allowed && readLock(view, name, route.query.from), [view, name, allowed, route.query.from]);
   const lock = live.data;
   const value = lock && bytesOf(lock, "value");
   return html`
     <div class="title">
       <h1><a href=${link(view)}>${KINDS[view].title}</a> / <${Name} name=${name} /></h1>
-      ${lock && html`<${Badge} tone=${lock.holders.length ? "accent" : ""}>${lock.mode === "shared" ? "shared" : lock.state}<//>`}
+      ${lock && html`<${Badge} tone=${lock.holder_count ? "accent" : ""}>${lock.mode === "shared" ? "shared" : lock.state}<//>`}
       ${lock?.limit && html`<small>${number(lock.permits_held)} of ${number(lock.limit)} permits</small>`}
     </div>
     <${Loaded} live=${live}>${() => !lock ? html`<${Note}>Your user may not read this name.<//>` : html`
       <${LockProblems} kind=${KINDS[view].on} name=${name} />
-      <${Holders} view=${view} name=${name} lock=${lock} />
+      <${Holders} route=${route} lock=${lock} />
       ${value && html`<${Value} bytes=${value} />`}
-      <${Queue} view=${view} lock=${lock} />
+      <${Queue} route=${route} lock=${lock} />
       <${Timeline} kind=${KINDS[view].on} route=${route} />
       <${LastHolders} lock=${lock} />
       <${CommandLine} line=${command(`${view} show`, [name], { stale: !hasLeader })} />`}

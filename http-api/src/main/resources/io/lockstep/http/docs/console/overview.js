@@ -5,18 +5,13 @@ import { LatestChanges } from "./changes.js";
 import { Charts } from "./charts.js";
 import { command } from "./command.js";
 import { Action, Confirm, usePreview } from "./dialog.js";
-import { count, day, duration, number, roundedUp, size, time } from "./format.js";
+import { Findings } from "./findings.js";
+import { day, duration, number, roundedUp, size, time } from "./format.js";
 import { useSession } from "./live.js";
-import { LockProblems } from "./lock-problems.js";
 import { LongestLocks } from "./locks.js";
 import { visible } from "./names.js";
 import { link } from "./route.js";
-import { ShardProblems } from "./shards.js";
-import { Badge, Card, html, Loaded, Note, sentence, Table, Text } from "./ui.js";
-
-/** The same period as that of the alert and of `lockstep status`. */
-const CERTIFICATE_WARNING_DAYS = 14;
-const DAY_MILLIS = 86_400_000;
+import { Badge, Card, html, Loaded, Note, Table, Text } from "./ui.js";
 
 function Transfer({ to }) {
   const preview = usePreview(async () => {
@@ -35,16 +30,13 @@ function Transfer({ to }) {
     <//>`;
 }
 
-function certificate({ certificate_expires: expires }) {
-  if (!expires) {
-    return null;
-  }
-  const days = Math.floor((Date.parse(expires) - Date.now()) / DAY_MILLIS);
-  const date = day(new Date(expires));
-  if (days < 0) {
+function certificate({ id, certificate_expires: expires }, findings) {
+  const date = expires && day(new Date(expires));
+  const has = (code) => findings.some((finding) => finding.code === code && finding.subject.name === id);
+  if (date && has("certificate-expired")) {
     return html`<${Badge} tone="bad">expired on ${date}<//>`;
   }
-  return days < CERTIFICATE_WARNING_DAYS ? html`<${Badge} tone="warn">expires in ${count(days, "day")}<//>` : `until ${date}`;
+  return date && (has("certificate-expiring") ? html`<${Badge} tone="warn">expires on ${date}<//>` : `until ${date}`);
 }
 
 function state(member, { cluster, problem }) {
@@ -78,7 +70,7 @@ function Members() {
     Version: (member) => member.version,
     Disk: (member) =>
       member.disk_free_bytes !== undefined && (member.disk_short ? html`<${Badge} tone="bad">${disk(member)}<//>` : disk(member)),
-    Certificate: certificate,
+    Certificate: (member) => certificate(member, session.findings),
     "": may.any("cluster", "write") && ((member) => member.voter && member.connected && !member.leader && html`
       <${Action} name="Make leader: ${member.id}" dialog=${() => html`<${Transfer} to=${member} />`}>Make leader<//>`),
   };
@@ -87,7 +79,6 @@ function Members() {
   return html`
     <${Card} title="Members" aside=${facts}>
       <${Table} rows=${members} id=${(member) => member.id} columns=${columns} />
-      ${cluster.warnings.map((warning) => html`<p class="warning">${sentence(warning.replace(/\.$/, ""))}</p>`)}
     <//>`;
 }
 
@@ -98,7 +89,7 @@ function Totals({ state }) {
     ["Locks held", state.locks_held, link("locks", "", { sort: "held" })],
     ["Waiters", state.lock_waiters, link("locks")],
     ...(state.tree_nodes + state.tree_sessions > 0
-      ? [["ZooKeeper nodes", state.tree_nodes, link("tree")], ["ZooKeeper sessions", state.tree_sessions, link("tree", "", { tab: "sessions" })]]
+      ? [["Znodes", state.tree_nodes, link("tree")], ["ZooKeeper sessions", state.tree_sessions, link("tree", "", { tab: "sessions" })]]
       : []),
   ];
   return html`
@@ -108,12 +99,11 @@ function Totals({ state }) {
 }
 
 export function Overview() {
-  const { cluster, may } = useSession();
+  const { cluster, may, findings } = useSession();
   return html`
     <h1 class="unseen">Overview</h1>
     ${cluster && html`<${Totals} state=${cluster.state} /><${Members} />`}
-    <${ShardProblems} />
-    <${LockProblems} />
+    <${Findings} findings=${findings} />
     ${cluster && html`<${Charts} /><${Backups} />`}
     <div class="columns wide">
       ${may.any("lock", "read") && html`<${LongestLocks} />`}

@@ -17,12 +17,12 @@ const NAMES_MAX = 20;
  */
 export const DELAY_LEFT_MILLIS_MIN = 10_000;
 
-/** Reads a lock, an election or a semaphore with `read`, in one form for all kinds. */
-export async function readStatus(read, view, name) {
+/** Reads a lock, an election or a semaphore with `read`, in one form for all kinds. Its holders begin at the ticket `from`. */
+export async function readStatus(read, view, name, from) {
   // Only the list shows the delay of a vacant election.
   const listed = async () => (await read(url(`/v1/${view}`, { prefix: name, limit: 1 })).catch(nullIfForbidden))
     ?.items.find((item) => bytesOf(item, "name") === name);
-  const lock = (await read(nameUrl(`/v1/${view}`, name))) ?? { state: "vacant", opens_in_ms: (await listed())?.opens_in_ms };
+  const lock = (await read(nameUrl(`/v1/${view}`, name, { holders_from: from }))) ?? { state: "vacant", opens_in_ms: (await listed())?.opens_in_ms };
   const holders = lock.holders ?? (lock.token === undefined ? [] : [lock]);
   return { ...lock, holders, holder_count: lock.holder_count ?? holders.length, queue: lock.queue ?? lock.candidates ?? [] };
 }
@@ -71,8 +71,8 @@ async function readLosses(view, name, holder) {
 }
 
 /** Returns null if the client `seen` no longer has its grant. */
-async function readRelease(view, name, seen) {
-  const lock = await readStatus(getIfExists, view, name);
+async function readRelease(view, name, seen, from) {
+  const lock = await readStatus(getIfExists, view, name, from);
   const sharers = lock.holders.filter(({ token }) => token === seen.token);
   const holder = sharers.find(({ lease }) => lease === seen.lease);
   return holder ? {
@@ -99,11 +99,12 @@ const Losses = ({ endsLease, lists, hidden }) => html`
 
 const Reason = ({ on, ...input }) => html`<${Input} title="Reason, for the history of the ${on} and the audit log" required maxlength="256" ...${input} />`;
 
-export function Release({ view, name, holder }) {
+/** `from` is the ticket at which the page of the holder begins. */
+export function Release({ view, name, holder, from }) {
   const [text, setText] = useState("");
   const reason = fromText(text.trim());
   const { on, held } = KINDS[view];
-  const preview = usePreview(() => readRelease(view, name, holder), ({ endsLease, lists, hidden }) => [endsLease, lists, hidden]);
+  const preview = usePreview(() => readRelease(view, name, holder, from), ({ endsLease, lists, hidden }) => [endsLease, lists, hidden]);
   const selection = { force: true, token: holder.token, lease: holder.lease };
   return html`
     <${Confirm} title="Release ${label(name)} by force?" verb="Release by force" danger preview=${preview} ready=${reason !== ""}
@@ -113,8 +114,8 @@ export function Release({ view, name, holder }) {
       <${Loaded} live=${preview}>${(release) => !release ? html`<p><b>${ownerOf(holder)}</b> no longer has ${held}.</p>` : html`
         <p><b>${ownerOf(holder)}</b> loses ${held}, but may continue its work until it notices. ${release.successor}</p>
         <${Losses} ...${release} />
-        <p>Its work can then overlap with that of the next client, unless the resource refuses the old token ${holder.token}.${" "}
-          ${release.mayShareToken && "That token stays valid while another holder has it."}</p>`}
+        <p>Its work can then overlap with that of the next client, unless the resource refuses the old fencing token ${holder.token}.${" "}
+          ${release.mayShareToken && "That fencing token stays valid while another holder has it."}</p>`}
       <//>
       <${Reason} on=${on} value=${text} onChange=${setText} />
     <//>`;

@@ -1,5 +1,5 @@
 // The dialogs that resize or delete a group of shards, or drain or remove a worker.
-import { getIfExists, nameUrl } from "./api.js";
+import { getIfExists, nameUrl, verbUrl } from "./api.js";
 import { command } from "./command.js";
 import { Confirm, usePreview } from "./dialog.js";
 import { count, list, number } from "./format.js";
@@ -30,7 +30,7 @@ export function Resize({ name, group: opened }) {
   const valid = wanted >= 1 && wanted <= COUNT_MAX;
   const changes = wanted !== group.count || (keepsTasks && group.isResizing);
   const shrinks = valid && wanted < group.count;
-  const run = (send) => send("POST", `${groupUrl(name)}:resize`, { count: wanted, keep_tasks: keepsTasks, if_count: group.count });
+  const run = (send) => send("POST", verbUrl("/v1/shards", name, "resize"), { count: wanted, keep_tasks: keepsTasks, if_count: group.count });
   return html`
     <${Confirm} title="Resize ${label(name)}?" verb="Resize" danger=${shrinks} preview=${preview} ready=${valid && changes} run=${run}
       line=${command("shards resize", [name, valid ? String(wanted) : "COUNT"], { "keep-tasks": keepsTasks })} done="${label(name)} has ${count(wanted, "shard")}."
@@ -58,7 +58,7 @@ export function DrainWorker({ name, worker: { worker, draining } }) {
   return html`
     <${Confirm} title="${verb} ${visible(worker)} in ${label(name)}?" verb="${verb} worker" preview=${preview}
       line=${command("shards drain", [name, fromText(worker)], { cancel: draining })}
-      run=${(send) => send("POST", `${groupUrl(name)}:drain`, { workers: [worker], cancel: draining })}
+      run=${(send) => send("POST", verbUrl("/v1/shards", name, "drain"), { workers: [worker], cancel: draining })}
       done="${visible(worker)} ${draining ? "gets its share again" : "is draining"}.">
       <${IfExists} preview=${preview} noun="worker">${({ owned }) => html`
         <p><b>${visible(worker)}</b> ${draining
@@ -76,7 +76,7 @@ export function RemoveWorker({ name, worker: { worker } }) {
   return html`
     <${Confirm} title="Remove ${visible(worker)} from ${label(name)}?" verb="Remove worker" danger preview=${preview}
       line=${command("shards remove", [name, fromText(worker)])}
-      run=${(send) => send("POST", `${groupUrl(name)}:remove`, { worker })} done="${visible(worker)} is removed from ${label(name)}.">
+      run=${(send) => send("POST", verbUrl("/v1/shards", name, "remove"), { worker })} done="${visible(worker)} is removed from ${label(name)}.">
       <${IfExists} preview=${preview} noun="worker">${(found) => html`
         <p><b>${visible(worker)}</b> ${consequence(found)}</p>
         <p>It joins the group again if its program is restarted.</p>`}

@@ -1,5 +1,5 @@
 // One group of shards: its owners, its workers and its latest changes.
-import { nameUrl, read, readIfExists } from "./api.js";
+import { keyUrl, read, readIfExists } from "./api.js";
 import { Author, historyStart } from "./changes.js";
 import { command, CommandLine } from "./command.js";
 import { Action } from "./dialog.js";
@@ -136,7 +136,7 @@ function shardsOf({ type, count: total, shards = [] }) {
 
 function History({ name }) {
   const query = { kind: "shard", order: "newest", limit: CHANGES_MAX };
-  const live = useLive(() => read(nameUrl("/v1/changes", name, query)), [name], useSession().revision);
+  const live = useLive(() => read(keyUrl("/v1/changes", name, query)), [name], useSession().revision);
   return html`
     <${Card} title="Latest changes">
       <${Loaded} live=${live}>${(page) => html`

@@ -1,4 +1,4 @@
-// Lists the groups of shards: all of them, or those with problems for the overview.
+// Lists the groups of shards.
 import { read, url } from "./api.js";
 import { command, CommandLine } from "./command.js";
 import { number } from "./format.js";
@@ -7,10 +7,9 @@ import { bytesOf } from "./names.js";
 import { whyEmpty } from "./permissions.js";
 import { link } from "./route.js";
 import { Group, GroupState } from "./shard-group.js";
-import { AlsoReadable, Card, Filter, html, Loaded, Name, Note, Pages, Table } from "./ui.js";
+import { AlsoReadable, Filter, html, Loaded, Name, Pages, Table } from "./ui.js";
 
 const ROWS_MAX = 100;
-const PROBLEMS_MAX = 10;
 
 const COLUMNS = {
   Group: ({ name }) => html`<${Name} name=${name} href=${link("shards", name)} />`,
@@ -46,21 +45,6 @@ function GroupList({ query: { prefix = "", after } }) {
       <${AlsoReadable} links=${others} />
     </section>
     <${CommandLine} line=${command("shards", [], { prefix: listed, stale: !hasLeader })} />`;
-}
-
-/** The groups in which work is not done, or may not be. Shows nothing if there are none. */
-export function ShardProblems() {
-  const prefixes = useSession().may.readable("shard", "").prefixes.slice(0, PROBLEMS_MAX);
-  const { data: pages = [] } = useLive(
-    () => Promise.all(prefixes.map((prefix) => readGroups({ prefix, problems: true, limit: PROBLEMS_MAX }))),
-    [prefixes.join("\0")],
-  );
-  const groups = pages.flatMap((page) => page.groups);
-  return groups.length > 0 && html`
-    <${Card} title="Shards with problems">
-      <${Table} rows=${groups} id=${(group) => group.name} columns=${COLUMNS} />
-      ${pages.some((page) => page.more) && html`<${Note}>More groups may have problems. <a href=${link("shards")}>Show all groups</a><//>`}
-    <//>`;
 }
 
 export const Shards = ({ route }) =>

@@ -46,8 +46,8 @@ export function SignIn({ problem }) {
   return html`
     <form class="card sign-in" onSubmit=${submit}>
       <h1>Sign in</h1>
-      <p>Enter a token from <code>lockstep token create USER</code>. It stays in this tab.</p>
-      <label>Token <input ref=${field} type="password" autocomplete="off" required /></label>
+      <p>Enter an auth token from <code>lockstep token create USER</code>. It stays in this tab.</p>
+      <label>Auth token <input ref=${field} type="password" autocomplete="off" required /></label>
       ${message && html`<${Failure} problem=${{ message }} />`}
       <button class="primary">Sign in</button>
     </form>`;

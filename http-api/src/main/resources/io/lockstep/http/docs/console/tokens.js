@@ -1,6 +1,6 @@
 // Lists, creates and revokes the tokens of a user.
 import { Names, useMayManage, userUrl } from "./access.js";
-import { getIfExists } from "./api.js";
+import { getIfExists, verbUrl } from "./api.js";
 import { command, Copyable } from "./command.js";
 import { Action, Confirm, Modal, usePreview } from "./dialog.js";
 import { duration } from "./format.js";
@@ -38,7 +38,7 @@ function NewToken({ user }) {
   const options = { label: fromText(label), ttl: fromText(ttl ?? ""), roles: fromText(chosen.join(",")) };
   return html`
     <${Confirm} title="New token for ${visible(user.user)}" verb="Create" preview=${preview} line=${command("token create", [fromText(user.user)], options)}
-      run=${(send) => send("POST", `${userUrl(user.user)}:issue`, { label, ttl, roles })}
+      run=${(send) => send("POST", verbUrl("/v1/users", fromText(user.user), "issue"), { label, ttl, roles })}
       next=${({ token }) => html`<${Secret} user=${user.user} token=${token} />`}>
       <div class="fields">
         <${Input} title="Label, which says who uses it" value=${label} onChange=${setLabel} />

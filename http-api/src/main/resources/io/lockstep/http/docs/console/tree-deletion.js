@@ -64,7 +64,7 @@ async function revisionsOf(deletions) {
 
 /**
  * The deletion to which the change `deletion` in the history of `subtree` belongs: its `first`
- * revision, and the smallest subtree `top` that has its nodes. It may have stopped halfway.
+ * revision, and the smallest subtree `top` that has its znodes. It may have stopped halfway.
  */
 export async function extentOf(subtree, deletion) {
   const [own, ...earlier] = await revisionsOf(deletionsBy(deletion, subtree, { order: "newest", after: `${deletion.revision + 1}.0` }));

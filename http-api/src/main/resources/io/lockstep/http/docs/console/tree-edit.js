@@ -34,7 +34,7 @@ export function EditNode({ path, node: opened }) {
       return problem.message;
     }
     setNode(other ?? node);
-    const cause = !other ? "deleted the node" : other.stat.czxid === node.stat.czxid ? "changed the node" : "deleted the node and created it again";
+    const cause = !other ? "deleted the znode" : other.stat.czxid === node.stat.czxid ? "changed the znode" : "deleted the znode and created it again";
     return `somebody has ${cause} since you opened it, so nothing was saved`;
   }
   return html`
@@ -45,7 +45,7 @@ export function EditNode({ path, node: opened }) {
       <${ValueField} editor=${editor} text=${text} value=${data} onChange=${setText} />
       ${overwrites && html`<${Rival} before=${dataOf(opened) ?? ""} after=${before} />`}
       ${node && data !== null && html`<${Diff} before=${before} after=${data} />`}
-      <p>${node ? "Clients that read or watch the node get this data at once." : "The node is persistent, and its ACL allows everything to everyone."}</p>
+      <p>${node ? "Clients that read or watch the znode get this data at once." : "The znode is persistent, and its ACL allows everything to everyone."}</p>
     <//>`;
 }
 
@@ -54,7 +54,7 @@ export function DeleteNodes({ path }) {
   const [round, setRound] = useState(0);
   const live = useLive(() => get(treeUrl("subtrees", path, { limit: PATHS_SHOWN })), [path], round);
   const deleted = useRef(0);
-  const gone = () => (deleted.current > 0 ? ` after ${count(deleted.current, "node")}. To get these back, revert the deletion in the history` : "");
+  const gone = () => (deleted.current > 0 ? ` after ${count(deleted.current, "znode")}. To get these back, revert the deletion in the history` : "");
   async function run(send) {
     const target = treeUrl("subtrees", path, { preview_revision: live.data.revision });
     for (let more = true; more;) {
@@ -69,17 +69,17 @@ export function DeleteNodes({ path }) {
     return deleted.current;
   }
   return html`
-    <${Confirm} title="Delete ${label(path)}?" verb="Delete" danger run=${run} done=${(total) => `Deleted ${count(total, "node")}.`}
+    <${Confirm} title="Delete ${label(path)}?" verb="Delete" danger run=${run} done=${(total) => `Deleted ${count(total, "znode")}.`}
       ready=${live.data?.ephemeral === 0 && live.data.denied === 0} line=${treeCommand("delete", path, { recursive: true })}
       conflict=${() => `the subtree has changed, so the deletion has stopped${gone()}. Check the new preview`} onConflict=${() => setRound(round + 1)}>
       <${Loaded} live=${live}>${(preview) => html`
-        <p>This deletes <b>${count(preview.nodes, "node")}</b> with ${size(preview.bytes)}. You can revert the subtree until its history is compacted.</p>
+        <p>This deletes <b>${count(preview.nodes, "znode")}</b> with ${size(preview.bytes)}. You can revert the subtree until its history is compacted.</p>
         <ul>
           ${preview.paths.map((each) => html`<li><${Text} of=${each} /></li>`)}
-          ${preview.nodes > preview.paths.length && html`<li>${count(preview.nodes - preview.paths.length, "more node")}</li>`}
+          ${preview.nodes > preview.paths.length && html`<li>${count(preview.nodes - preview.paths.length, "more znode")}</li>`}
         </ul>
-        ${preview.ephemeral > 0 && html`<${Warning}>The subtree has ${count(preview.ephemeral, "ephemeral node")}. Stop the clients, or remove their sessions.<//>`}
-        ${preview.denied > 0 && html`<${Warning}>ACLs protect ${count(preview.denied, "node")}. Enter digest credentials, or ask an administrator.<//>`}`}
+        ${preview.ephemeral > 0 && html`<${Warning}>The subtree has ${count(preview.ephemeral, "ephemeral znode")}. Stop the clients, or remove their sessions.<//>`}
+        ${preview.denied > 0 && html`<${Warning}>ACLs protect ${count(preview.denied, "znode")}. Enter digest credentials, or ask an administrator.<//>`}`}
       <//>
     <//>`;
 }

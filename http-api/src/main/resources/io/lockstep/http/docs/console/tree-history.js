@@ -1,4 +1,4 @@
-// Shows who has changed the nodes of ZooKeeper's tree, and reverts a subtree after a preview.
+// Shows who has changed the znodes of ZooKeeper's tree, and reverts a subtree after a preview.
 import { get } from "./api.js";
 import { Author, historyStart } from "./changes.js";
 import { CommandLine } from "./command.js";
@@ -26,7 +26,7 @@ const EVENTS = {
 
 const REASONS = {
   "node-changed": "It has changed after the preview.",
-  ephemeral: "An ephemeral node has its path now.",
+  ephemeral: "An ephemeral znode has its path now.",
   "parent-missing": "Its parent is ephemeral, or does not return.",
   "acl-denied": "An ACL forbids the change.",
 };
@@ -44,7 +44,7 @@ async function revert(send, path, preview, onlyDeleted) {
   let from;
   do {
     const step = await send("POST", treeUrl("revert", path, { all: path === "/" && "true", only_deleted: onlyDeleted }), { ...body, from }).catch((problem) => {
-      problem.message += reverted > 0 ? `. The revert has stopped after ${count(reverted, "node")}: confirm again to continue` : "";
+      problem.message += reverted > 0 ? `. The revert has stopped after ${count(reverted, "znode")}: confirm again to continue` : "";
       throw problem;
     });
     reverted += total(step);
@@ -56,10 +56,10 @@ async function revert(send, path, preview, onlyDeleted) {
 const Preview = ({ path, preview }) => html`
   <p>
     ${total(preview) > 0
-      ? html`This <b>creates ${count(preview.created, "node")} and changes ${number(preview.updated)}</b>`
+      ? html`This <b>creates ${count(preview.created, "znode")} and changes ${number(preview.updated)}</b>`
       : "Nothing can be changed"} in <${Name} name=${path} />, back to ${point(preview.to_revision, preview.to_time)}.
-    ${total(preview) > 0 && " It deletes nothing, and restores no ephemeral node. Watchers see it at once."}
-    ${preview.skipped > 0 && ` It skips ${count(preview.skipped, "node")}.`}
+    ${total(preview) > 0 && " It deletes nothing, and restores no ephemeral znode. Watchers see it at once."}
+    ${preview.skipped > 0 && ` It skips ${count(preview.skipped, "znode")}.`}
   </p>
   <ol class="preview" tabindex="0" aria-label="Changes of the preview">
     ${preview.changes.map(({ action, path, reason, current, target }) => html`
@@ -73,7 +73,7 @@ const Preview = ({ path, preview }) => html`
       </li>`)}
   </ol>
   ${preview.more && html`<${Note}>The first ${preview.changes.length} of ${number(total(preview) + preview.skipped)} nodes.<//>`}
-  <${Hidden} page=${preview} noun="node" />`;
+  <${Hidden} page=${preview} noun="znode" />`;
 
 /** Reverts a subtree to the revision or time `to`. With the change `deletion`, it only brings back the nodes of that whole deletion. */
 export function RevertNodes({ path: viewed, deletion, ...initial }) {
@@ -94,9 +94,9 @@ export function RevertNodes({ path: viewed, deletion, ...initial }) {
   return html`
     <${Confirm} title="Revert ${path === "/" ? "the whole tree" : label(path)}?" verb="Revert" danger run=${(send) => revert(send, path, preview, onlyDeleted)}
       ready=${!typing && Boolean(preview) && total(preview) > 0} line=${treeCommand("revert", path, { to: preview?.to_revision ?? to, all: path === "/", "only-deleted": onlyDeleted })}
-      done=${(reverted) => `Reverted ${count(reverted, "node")}.${reverted < total(preview) ? " The others have changed since the preview." : ""}`}>
+      done=${(reverted) => `Reverted ${count(reverted, "znode")}.${reverted < total(preview) ? " The others have changed since the preview." : ""}`}>
       <label onInput=${() => setTyping(true)}>Back to a revision, 05:46, or 15m ago <${Field} value=${typed} onChange=${entered} /></label>
-      ${onlyDeleted && html`<${Note}>Only deleted nodes return. The others keep their data and ACLs.<//>`}
+      ${onlyDeleted && html`<${Note}>Only deleted znodes return. The others keep their data and ACLs.<//>`}
       ${own === undefined && first < deletion?.revision &&
         html`<${Note}>This deletion took several revisions. It began in revision ${first}, so the revert goes back to before that.<//>`}
       <${Loaded} live=${own === undefined && !start.data ? start : live}>${() =>
@@ -133,7 +133,7 @@ export function History({ path, query: { only, after } }) {
   const subtree = mayReadAll && only === undefined;
   const live = useLive(() => get(treeUrl("changes", path, { subtree, order: "newest", after, limit: ROWS_MAX })), [path, subtree, after], revision);
   const to = (query) => nodeLink(path, { tab: "history", only: !subtree, ...query });
-  const scopes = [["Subtree", to({ only: false }), subtree], ["Only this node", to({ only: true }), !subtree]];
+  const scopes = [["Subtree", to({ only: false }), subtree], ["Only this znode", to({ only: true }), !subtree]];
   const revertible = mayReadAll && mayUseSubtree(may, "write", path) && path;
   return html`
     <${Card} title="History" aside=${mayReadAll && html`<${Tabs} name="Scope" options=${scopes} />`}>

@@ -28,10 +28,10 @@ function RemoveSession({ id }) {
       <${Loaded} live=${preview}>${(session) => !session ? html`<p>The session has ended.</p>` : html`
         <p>The client at <b>${visible(session.address)}</b> can no longer renew the session, reconnect or write.</p>
         <p>
-          The session ends within ${duration(session.timeout_ms)}, with <b>${count(session.ephemeral_count, "ephemeral node")}</b>.
-          ${" "}The client may rely on its nodes until then.
+          The session ends within ${duration(session.timeout_ms)}, with <b>${count(session.ephemeral_count, "ephemeral znode")}</b>.
+          ${" "}The client may rely on its znodes until then.
         </p>
-        <ol class="preview" tabindex="0" aria-label="Nodes of the session">
+        <ol class="preview" tabindex="0" aria-label="Znodes of the session">
           ${session.ephemerals.map((node) => html`<li class="event"><span class="name">${visible(node.path)}</span></li>`)}
         </ol>
         ${session.more && html`<${Note}>The first ${PREVIEW_MAX} nodes.<//>`}`}
@@ -52,7 +52,7 @@ const FACTS = {
   Transport: (session) => session.transport,
   User: (session) => textIfAny(session.user),
   Timeout: (session) => duration(session.timeout_ms),
-  "Ephemeral nodes": (session) => number(session.ephemeral_count),
+  "Ephemeral znodes": (session) => number(session.ephemeral_count),
   State: (session) => session.removed && html`<${Badge} tone="warn">removed, ends in ${duration(session.expires_in_ms)}<//>`,
 };
 
@@ -65,9 +65,9 @@ export const SessionCard = ({ title, session, more }) => html`
 const NODE_COLUMNS = { Node: (node) => html`<${NodeName} of=${node} />`, Created: (node) => time(node.ctime) };
 
 const OwnNodes = ({ session, after }) => html`
-  <${Card} title="Nodes of the session">
+  <${Card} title="Znodes of the session">
     <${Table} rows=${session.ephemerals} id=${(node) => node.path} columns=${NODE_COLUMNS}
-      empty=${session.ephemeral_count > 0 ? "Your user may not read its nodes." : "The session has no ephemeral nodes."} />
+      empty=${session.ephemeral_count > 0 ? "Your user may not read its znodes." : "The session has no ephemeral znodes."} />
     <${Pages} first=${after && sessionLink(session.id)} next=${session.next && sessionLink(session.id, { after: session.next })} />
   <//>`;
 
@@ -113,7 +113,7 @@ export function Holders({ path }) {
   const live = useLive(() => readLock(path), [path]);
   return html`
     <${Loaded} live=${live}>${({ holder, waiters, waiting, session }) => !holder ? html`
-      <section class="card"><${Note}>Nobody holds a lock here: the node is not ephemeral, and has no ephemeral child.<//></section>` : html`
+      <section class="card"><${Note}>Nobody holds a lock here: the znode is not ephemeral, and has no ephemeral child.<//></section>` : html`
       <${SessionCard} title="Holder" session=${holder.session} more=${{ Node: NODE_COLUMNS.Node(holder), Created: time(holder.ctime) }} />
       ${session && html`<${OwnNodes} session=${session} />`}
       <${Card} title="Waiters" aside=${number(waiting)}>

@@ -20,8 +20,8 @@ const readNode = (target) => get(target).catch((problem) =>
 const Refusal = ({ path, code }) => html`
   <section class="card">
     ${code === "acl-denied"
-      ? html`<${Note}>The ACL of this node does not let you read it. Enter its digest credentials, or ask an administrator.<//>`
-      : html`<${Note}>This node does not exist. <a href=${nodeLink(path, { tab: "history" })}>See who deleted it</a><//>`}
+      ? html`<${Note}>The ACL of this znode does not let you read it. Enter its digest credentials, or ask an administrator.<//>`
+      : html`<${Note}>This znode does not exist. <a href=${nodeLink(path, { tab: "history" })}>See who deleted it</a><//>`}
   </section>`;
 
 function Unused() {
@@ -40,7 +40,7 @@ const factsOf = ({ stat, ...node }) => ({
   Kind: node.kind,
   TTL: node.ttl_ms && duration(node.ttl_ms),
   ACL: textIfAny(aclText(node.acl)),
-  Subtree: `${count(node.nodes, "node")}, ${size(node.bytes)}`,
+  Subtree: `${count(node.nodes, "znode")}, ${size(node.bytes)}`,
   Created: stat.czxid > 0 && fullTime(stat.ctime),
   Modified: stat.mzxid > 0 && fullTime(stat.mtime),
   version: stat.version,
@@ -57,13 +57,13 @@ function Children({ path, node, after, prefix }) {
     Kind: ({ readable, kind }) => (readable ? kind : html`<${Badge} tone="warn">no access<//>`),
     Data: (child) => child.readable && size(child.data_length),
     Children: (child) => child.readable && number(child.num_children),
-    "Subtree nodes": (child) => child.readable && number(child.nodes),
+    "Subtree znodes": (child) => child.readable && number(child.nodes),
     "Subtree size": (child) => child.readable && size(child.bytes),
     Session: (child) => child.ephemeral_owner && html`<${SessionName} id=${child.ephemeral_owner} />`,
   };
   return html`
     <${Card} title="Children" aside=${number(node.stat.num_children)}>
-      <${Table} rows=${node.children} id=${(child) => child.name} columns=${columns} empty=${prefix ? "No name begins with this text." : "The node has no children."} />
+      <${Table} rows=${node.children} id=${(child) => child.name} columns=${columns} empty=${prefix ? "No name begins with this text." : "The znode has no children."} />
       <${Pages} first=${after && nodeLink(path, { prefix })} next=${node.next && nodeLink(path, { prefix, after: node.next })} />
     <//>`;
 }
@@ -85,7 +85,7 @@ function Node({ path, query: { after, prefix } }) {
   return html`
     <${Loaded} live=${live}>${(node) => node.refusal ? html`<${Refusal} path=${path} code=${node.refusal} />` : html`
       ${path === "/" && node.stat.pzxid === 0 && node.stat.num_children <= 1 && html`<${Unused} />`}
-      <${Card} title="Node" aside=${html`<${Changes} path=${path} node=${node} />`}><${Facts} of=${factsOf(node)} /><//>
+      <${Card} title="Znode" aside=${html`<${Changes} path=${path} node=${node} />`}><${Facts} of=${factsOf(node)} /><//>
       ${node.session && html`<${SessionCard} title="Session" session=${node.session} />`}
       ${dataOf(node) && html`<${Value} title="Data" bytes=${dataOf(node)} />`}
       ${node.kind !== "ephemeral" && html`<${Children} path=${path} node=${node} prefix=${prefix} after=${after} />`}`}
@@ -100,7 +100,7 @@ function Sizes({ path, query }) {
   const live = useLive(() => readNode(treeUrl("sizes", path, { by, depth, limit: ROWS_MAX })), [path, by, depth], new Date().getMinutes());
   const to = (choice) => nodeLink(path, { tab: "sizes", by, depth, ...choice });
   const aside = html`
-    <${Tabs} name="Measure" options=${[["Bytes", to({ by: "bytes" }), by === "bytes"], ["Nodes", to({ by: "nodes" }), by === "nodes"]]} />
+    <${Tabs} name="Measure" options=${[["Bytes", to({ by: "bytes" }), by === "bytes"], ["Znodes", to({ by: "nodes" }), by === "nodes"]]} />
     <${Tabs} name="Depth" options=${["1", "2", "3"].map((each) => [count(Number(each), "level"), to({ depth: each }), each === depth])} />`;
   const columns = (page) => ({
     Subtree: (subtree) => html`<${NodeName} of=${subtree} />`,
@@ -112,7 +112,7 @@ function Sizes({ path, query }) {
     <${Loaded} live=${live}>${(page) => page.refusal ? html`<${Refusal} path=${path} code=${page.refusal} />` : html`
       <${Card} title="Largest subtrees" aside=${aside}>
         <${Table} rows=${page.subtrees} id=${(subtree) => subtree.path} columns=${columns(page)} empty="No subtrees are here." />
-        <${Note}>In all ${count(page.nodes, "node")} and ${size(page.bytes)}.${page.more && ` The list has the largest ${ROWS_MAX}.`}<//>
+        <${Note}>In all ${count(page.nodes, "znode")} and ${size(page.bytes)}.${page.more && ` The list has the largest ${ROWS_MAX}.`}<//>
         <${Hidden} page=${page} noun="subtree" />
       <//>`}
     <//>
@@ -143,7 +143,7 @@ function Credentials({ onChange }) {
 const mayReadAll = (may, path) => mayUseSubtree(may, "read", path);
 
 const TABS = {
-  node: { title: "Node", View: Node, allows: mayReadNode },
+  node: { title: "Znode", View: Node, allows: mayReadNode },
   sizes: { title: "Sizes", View: Sizes, allows: mayReadAll },
   history: { title: "History", View: History, allows: mayReadNode },
   holders: { title: "Holder", View: Holders, allows: (may, path) => may.any("lease", "read") && mayReadAll(may, path) },

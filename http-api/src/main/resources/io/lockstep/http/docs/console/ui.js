@@ -145,6 +145,18 @@ export function Partial({ may, on, prefix = "", objects }) {
     <p class="note partial">This shows only the ${objects} that your user may read. To see all, it needs ${list(missing.map((kind) => `${kind}:read`))}.</p>`;
 }
 
+const PAGE_ROWS = 100;
+
+/**
+ * Divides rows that the console has read at once into pages. `offset` is from the address. Returns
+ * the `rows` of the page, the position of its `first` row, and that of the `next` page if there is one.
+ */
+export function pageOf(all, offset) {
+  const last = Math.max(0, Math.ceil(all.length / PAGE_ROWS) - 1) * PAGE_ROWS;
+  const first = Math.min(last, Math.max(0, Number.parseInt(offset, 10) || 0));
+  return { rows: all.slice(first, first + PAGE_ROWS), first, next: first < last ? first + PAGE_ROWS : undefined };
+}
+
 /** Links to the first and the next page of a list. */
 export const Pages = ({ first, next }) =>
   first || next

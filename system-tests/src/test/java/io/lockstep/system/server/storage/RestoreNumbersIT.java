@@ -3,12 +3,15 @@ package io.lockstep.system.server.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.http.findings.FindingCode;
+import io.lockstep.http.fixture.Browser;
 import io.lockstep.system.clients.cli.CliRun;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.system.server.monitoring.ShownFindings;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,7 +104,10 @@ class RestoreNumbersIT {
       String status = cli(node, "status").ok();
       assertTrue(status.contains("1 sequence leaped and unused, 1 waiting"), status);
       assertTrue(status.contains("counters went back with their keys"), status);
-      assertTrue(status.contains("Warning: 1 sequence cannot leap"), status);
+      assertTrue(status.contains("Warning: The sequence 'orders' cannot leap"), status);
+      try (Browser browser = new Browser(Files.createDirectory(directory.resolve("browser")))) {
+        new ShownFindings(browser, node.uri("")).assertShown(Set.of(FindingCode.SEQUENCE_WAITING));
+      }
       String metrics = Http.get(node.uri("/metrics"), PATIENCE).body();
       assertTrue(metrics.contains("\nlockstep_sequences_waiting 1"), metrics);
       String list = cli(node, "id", "list").ok();

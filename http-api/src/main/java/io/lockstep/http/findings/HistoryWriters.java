@@ -1,4 +1,4 @@
-package io.lockstep.http.cluster;
+package io.lockstep.http.findings;
 
 import io.lockstep.http.quotas.HistorySamples;
 import io.lockstep.http.quotas.HistorySamples.Sample;

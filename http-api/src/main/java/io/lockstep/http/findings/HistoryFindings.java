@@ -1,4 +1,4 @@
-package io.lockstep.http.cluster;
+package io.lockstep.http.findings;
 
 import io.lockstep.http.quotas.HistorySamples;
 import io.lockstep.kv.KvView;
@@ -15,30 +15,32 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Warns if the history is shorter than configured. */
-final class HistoryWarnings {
+final class HistoryFindings {
   private static final int WRITERS_MAX = 4;
   private static final long BUDGET_MILLIS = 600_000;
 
-  private HistoryWarnings() {}
+  private HistoryFindings() {}
 
   /**
-   * Returns the warnings.
+   * Returns the findings.
    *
    * @param reader the permissions of the client; null if it may see everything
    */
-  static List<String> of(KvView view, @Nullable Authorization reader) {
+  static List<Finding> of(KvView view, @Nullable Authorization reader) {
     long shortfall = view.historyShortfallMillis();
     if (shortfall <= 0) {
       return List.of();
     }
     return List.of(
-        shortestHistory(view.events())
-            + " reaches back only "
-            + (view.limits().historyMillisExpected() - shortfall) / 1_000
-            + " s, but history_age_max is "
-            + view.limits().historyMillisMax() / 1_000
-            + " s: older changes did not fit into a quarter of the quota. "
-            + advice(view, reader));
+        Finding.ofCluster(
+            FindingCode.HISTORY_SHORT,
+            shortestHistory(view.events())
+                + " reaches back only "
+                + (view.limits().historyMillisExpected() - shortfall) / 1_000
+                + " s, but history_age_max is "
+                + view.limits().historyMillisMax() / 1_000
+                + " s: older changes did not fit into a quarter of the quota. "
+                + advice(view, reader)));
   }
 
   private static String shortestHistory(EventLog log) {
@@ -62,13 +64,13 @@ final class HistoryWarnings {
       String names =
           HistorySamples.locks(samples, reader).stream()
               .limit(WRITERS_MAX)
-              .map(HistoryWarnings::describe)
+              .map(HistoryFindings::describe)
               .collect(Collectors.joining(", "));
       String user =
           writers.stream()
               .map(HistoryWriters.Writer::subject)
               .filter(subject -> subject.kind() == QuotaSubject.Kind.USER)
-              .map(HistoryWarnings::option)
+              .map(HistoryFindings::option)
               .findFirst()
               .orElse("--user=USER");
       return "Locks take %s %%%s. %s%s"
@@ -86,7 +88,7 @@ final class HistoryWarnings {
       return remedies + command(view, "--prefix=PREFIX");
     }
     return writers.stream()
-            .map(HistoryWarnings::describe)
+            .map(HistoryFindings::describe)
             .collect(Collectors.joining(", ", "The largest writers are ", ". "))
         + remedies
         + command(view, option(writers.getFirst().subject()));

@@ -1,17 +1,22 @@
-package io.lockstep.http.cluster;
+package io.lockstep.http.findings;
 
-import io.lockstep.frontend.request.JsonWriter;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.PredecessorMember;
-import java.util.List;
 
 /** Describes the nodes that still run in a cluster which a restore or a recovery has replaced. */
-final class PredecessorWarnings {
+final class PredecessorFindings {
   private static final String STOP = "'sudo systemctl disable --now lockstep@";
 
-  private PredecessorWarnings() {}
+  private PredecessorFindings() {}
 
-  static String of(PredecessorMember member) {
+  static Finding of(PredecessorMember member) {
+    return new Finding(
+        member.node() == null ? FindingCode.UNKNOWN_PEER : FindingCode.PREDECESSOR_RUNNING,
+        Finding.Subject.named("host", member.host()),
+        text(member));
+  }
+
+  private static String text(PredecessorMember member) {
     NodeId node = member.node();
     if (node == null) {
       return "A process at "
@@ -32,19 +37,5 @@ final class PredecessorWarnings {
         + STOP
         + node
         + "' on that host.";
-  }
-
-  /** Writes the field {@code predecessor_members} into an open object. */
-  static void write(JsonWriter json, List<PredecessorMember> members) {
-    json.name("predecessor_members").beginArray();
-    for (PredecessorMember member : members) {
-      json.begin().field("host", member.host());
-      NodeId node = member.node();
-      if (node != null) {
-        json.field("id", node.text()).field("cluster_id", member.cluster());
-      }
-      json.end();
-    }
-    json.endArray();
   }
 }

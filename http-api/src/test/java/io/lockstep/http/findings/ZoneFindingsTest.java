@@ -1,4 +1,4 @@
-package io.lockstep.http.cluster;
+package io.lockstep.http.findings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ZoneWarningsTest {
+class ZoneFindingsTest {
   /** Each character is the zone of a voter: "-" for none, and "?" if it has not reported. */
   @ParameterizedTest
   @CsvSource({
@@ -37,7 +37,8 @@ class ZoneWarningsTest {
         zones.put(voters.getLast(), zone == '-' ? "" : String.valueOf(zone));
       }
     }
-    List<String> warnings = ZoneWarnings.of(voters, zones, preferred);
+    List<String> warnings =
+        ZoneFindings.of(voters, zones, preferred).stream().map(Finding::text).toList();
     String[] beginnings = expected.isEmpty() ? new String[0] : expected.split("\\|", -1);
     assertEquals(beginnings.length, warnings.size(), warnings::toString);
     for (int i = 0; i < beginnings.length; i++) {

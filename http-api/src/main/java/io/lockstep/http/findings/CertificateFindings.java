@@ -1,4 +1,4 @@
-package io.lockstep.http.cluster;
+package io.lockstep.http.findings;
 
 import io.lockstep.raft.NodeId;
 import io.lockstep.service.MemberReport;
@@ -19,18 +19,18 @@ import java.util.stream.Collectors;
  * Finds problems with the certificates of the members. Members check certificates only when they
  * connect, so such a problem has no other symptom until a connection is lost.
  */
-final class CertificateWarnings {
+final class CertificateFindings {
   /** The same period as that of the alert for certificates. */
   private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
   private final SortedMap<NodeId, MemberReport.Certificate> certificates = new TreeMap<>();
-  private final List<String> warnings = new ArrayList<>();
+  private final List<Finding> findings = new ArrayList<>();
 
-  private CertificateWarnings() {}
+  private CertificateFindings() {}
 
-  /** Returns the warnings for the latest reports of the members. */
-  static List<String> of(SortedMap<NodeId, MemberReport> reports, Instant now) {
-    CertificateWarnings found = new CertificateWarnings();
+  /** Returns the findings for the latest reports of the members. */
+  static List<Finding> of(SortedMap<NodeId, MemberReport> reports, Instant now) {
+    CertificateFindings found = new CertificateFindings();
     reports.forEach((member, report) -> {
       found.checkExpiry(member, report, now);
       MemberReport.Certificate certificate = report.certificate();
@@ -41,7 +41,7 @@ final class CertificateWarnings {
     found.certificates.forEach(found::checkAccepted);
     found.checkSameIssuer();
     found.checkSameTrust();
-    return found.warnings;
+    return found.findings;
   }
 
   private void checkExpiry(NodeId member, MemberReport report, Instant now) {
@@ -51,10 +51,20 @@ final class CertificateWarnings {
     Instant expires = Instant.ofEpochSecond(report.certificateExpiresSeconds());
     String subject = "the certificate of " + member;
     if (now.isAfter(expires)) {
-      warnings.add(
-          subject + " expired at " + expires + ", so members reject its next connection: renew it");
+      findings.add(
+          Finding.ofMember(
+              FindingCode.CERTIFICATE_EXPIRED,
+              member,
+              subject
+                  + " expired at "
+                  + expires
+                  + ", so members reject its next connection: renew it"));
     } else if (now.plus(EXPIRY_WARNING).isAfter(expires)) {
-      warnings.add(subject + " expires at " + expires + ": renew it");
+      findings.add(
+          Finding.ofMember(
+              FindingCode.CERTIFICATE_EXPIRING,
+              member,
+              subject + " expires at " + expires + ": renew it"));
     }
   }
 
@@ -65,15 +75,18 @@ final class CertificateWarnings {
             .map(Map.Entry::getKey)
             .toList();
     if (!rejecting.isEmpty()) {
-      warnings.add(
-          "the certificate of "
-              + member
-              + " is from "
-              + certificate.issuer()
-              + ", which is not trusted by "
-              + names(rejecting)
-              + ", so the next connection between them fails: renew the certificate, or add its CA"
-              + " to ca.crt there");
+      findings.add(
+          Finding.ofMember(
+              FindingCode.CERTIFICATE_UNTRUSTED,
+              member,
+              "the certificate of "
+                  + member
+                  + " is from "
+                  + certificate.issuer()
+                  + ", which is not trusted by "
+                  + names(rejecting)
+                  + ", so the next connection between them fails: renew the certificate, or add"
+                  + " its CA to ca.crt there"));
     }
   }
 
@@ -82,20 +95,24 @@ final class CertificateWarnings {
     Collection<List<NodeId>> groups =
         groupBy(each -> each.issuerHashes().reversed().stream().findFirst());
     if (groups.size() > 1) {
-      warnings.add(
-          "the certificates of the members are from different CAs ("
-              + describe(groups)
-              + "): renew those of the old CA before you remove it from ca.crt");
+      findings.add(
+          Finding.ofCluster(
+              FindingCode.AUTHORITIES_DIFFER,
+              "the certificates of the members are from different CAs ("
+                  + describe(groups)
+                  + "): renew those of the old CA before you remove it from ca.crt"));
     }
   }
 
   private void checkSameTrust() {
     Collection<List<NodeId>> groups = groupBy(each -> Set.copyOf(each.trustedHashes()));
     if (groups.size() > 1) {
-      warnings.add(
-          "the members trust different CAs ("
-              + describe(groups)
-              + "): copy the same ca.crt to all of them");
+      findings.add(
+          Finding.ofCluster(
+              FindingCode.AUTHORITIES_DIFFER,
+              "the members trust different CAs ("
+                  + describe(groups)
+                  + "): copy the same ca.crt to all of them"));
     }
   }
 
@@ -107,7 +124,7 @@ final class CertificateWarnings {
   }
 
   private static String describe(Collection<List<NodeId>> groups) {
-    return groups.stream().map(CertificateWarnings::names).collect(Collectors.joining(" versus "));
+    return groups.stream().map(CertificateFindings::names).collect(Collectors.joining(" versus "));
   }
 
   private static String names(List<NodeId> members) {

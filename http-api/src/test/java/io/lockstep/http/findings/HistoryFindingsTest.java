@@ -1,4 +1,4 @@
-package io.lockstep.http.cluster;
+package io.lockstep.http.findings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-class HistoryWarningsTest {
+class HistoryFindingsTest {
   @RegisterExtension static final LoneNode LONE = LoneNode.standard().perTest();
 
   private static String warning(RawHttpClient http, String... headers) throws IOException {

@@ -1,4 +1,4 @@
-package io.lockstep.http.cluster;
+package io.lockstep.http.findings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The warnings of {@code GET /v1/cluster} when an operator forgets a member. */
-class CertificateWarningsTest {
+class CertificateFindingsTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   private static final Instant LATER = NOW.plus(Duration.ofDays(15));
   private static final CertificateAuthority OLD = TestCertificates.PROD.authority();
@@ -79,7 +79,7 @@ class CertificateWarningsTest {
     reports.put(new NodeId("n1"), most);
     reports.put(new NodeId("n2"), most);
     reports.put(new NodeId("n3"), n3);
-    return CertificateWarnings.of(reports, NOW);
+    return CertificateFindings.of(reports, NOW).stream().map(Finding::text).toList();
   }
 
   private static void assertWarnings(List<String> found, String... beginnings) {
