@@ -123,7 +123,7 @@ class ConsoleDeploymentsTest extends ConsoleTestBase {
 
       confirmWhileTheLeaderChanges(trio, "Save");
 
-      page.awaitText("[aria-label=Key]", "red", "Changed by boss");
+      page.awaitText("main", "Changed by boss", "+red");
       assertEquals(
           2,
           node.clientWithoutCertificate()

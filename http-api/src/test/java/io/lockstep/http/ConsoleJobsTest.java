@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 class ConsoleJobsTest extends ConsoleTestBase {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final ZoneId ZONE = ZoneId.of("Europe/Berlin");
-  private static final int PHONE_HEIGHT = 844;
 
   @AutoClose private final HttpTestNode aging = HttpTestNode.aging(HOUR);
 
@@ -34,10 +33,10 @@ class ConsoleJobsTest extends ConsoleTestBase {
   @Test
   void listShowsEachProblemWithItsCauseAndItsTime() throws IOException {
     liveNineDays();
+    put("clock", "moved"); // An aging node sends no heartbeats, so it would report old data.
     browser.preferColors("light");
     open("jobs");
 
-    page.awaitText("#health", "Failing:", "Late:", "Overrunning:");
     page.awaitText("main h2", "6 jobs, 3 with problems");
     page.awaitText(row(1), "backup/orders-db", "late", "missed 7 h ago", " h ago");
     page.awaitText(row(2), "billing/invoices", "failing", "exit status 3");
@@ -60,7 +59,7 @@ class ConsoleJobsTest extends ConsoleTestBase {
       writePicture("../docs/jobs.png", DESKTOP_WIDTH, 640);
     }
 
-    put("clock", "moved"); // An aging node sends no heartbeats, so it would report old data.
+    put("clock", "moved");
     assertFits("jobs");
     page.await(
         "document.querySelector('%s').getBoundingClientRect().bottom + scrollY <= %d"
@@ -68,7 +67,7 @@ class ConsoleJobsTest extends ConsoleTestBase {
     writePicture("target/jobs-phone.png", PHONE_WIDTH, PHONE_HEIGHT);
 
     page.go("overview");
-    page.awaitText("[aria-label='Problems of jobs']", "billing/invoices", "search/reindex");
+    page.awaitText("[aria-label='Problems of jobs']", "Failing:", "Late:", "Overrunning:");
     assertEquals(0, page.count("[aria-label='Problems of locks']"));
     page.go("jobs?show=problems");
     page.awaitAll("td .name", "backup/orders-db", "billing/invoices", "search/reindex");

@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.http.fixture.BusyCluster;
 import io.lockstep.http.tree.TreeWriter;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -223,19 +220,5 @@ class ConsoleLayoutTest extends ConsoleTestBase {
       page.await("!!document.querySelector('" + selector + "')");
     }
     page.awaitLoaded();
-  }
-
-  private static void assertLooksRight(String name) throws IOException {
-    List<String> faults = new ArrayList<>();
-    for (int width : List.of(DESKTOP_WIDTH, PHONE_WIDTH)) {
-      page.layoutFaults(width).forEach(fault -> faults.add("at " + width + " px, " + fault));
-      if (Boolean.getBoolean("console.pictures")) {
-        Path directory = Files.createDirectories(Path.of("target/console"));
-        Files.write(
-            directory.resolve(name.replaceAll("\\W+", "-") + "-" + width + ".png"),
-            page.count("dialog") > 0 ? browser.screenshot() : browser.screenshotOfPage());
-      }
-    }
-    assertEquals(List.of(), faults, name);
   }
 }

@@ -48,6 +48,7 @@ class ConsoleLockReportsTest extends ConsoleTestBase {
       page.awaitMatch("[aria-label=Holders] [data-label='Held for']", "^1\\d min");
       page.awaitMatch("[data-label='Waiting for']", "^1\\d min");
       awaitBarsOfTwoThirds(".lane .holds, .lane .waits", 2);
+      assertFits("locks/running?since=15m");
       page.go("locks/ended?since=15m");
       page.awaitMatch("[aria-label='Last holders'] [data-label='Held for']", "^1\\d min");
       awaitBarsOfTwoThirds(".lane .holds", 1);

@@ -124,7 +124,8 @@ class ConsoleOverviewTest extends ConsoleTestBase {
       node.log.room(Room.RESERVE);
       // The node notices the full disk at this write to its log.
       post("/v1/cluster/limits", "{'quota_bytes':'1MiB'}");
-      page.awaitText("#health.bad", "of its quota", "The disk of n1 is nearly full");
+      page.awaitText("#health.bad", "of its quota");
+      page.awaitText("main", "The disk of n1 is nearly full");
     }
   }
 
@@ -226,8 +227,11 @@ class ConsoleOverviewTest extends ConsoleTestBase {
       page.awaitMatch(
           "#health",
           "knows no leader, so it cannot serve writes.* This data is \\d+ (s|min).* old");
-      page.awaitMatch("#health", "bring them back.* lost for good, .*lockstep recover --help");
+      page.awaitMatch("main", "bring them back.* lost for good, .*lockstep recover --help");
 
+      assertFits("overview");
+      assertEquals(
+          "true", browser.run("health.getBoundingClientRect().bottom < " + PHONE_HEIGHT * 0.3));
       open("keys/known/?key=known/a");
       page.awaitText("main", "Changed by anonymous", "created", "kv history known/a --stale");
       page.awaitAll("main button:disabled", "New key", "Revert folder", "Edit", "Delete");

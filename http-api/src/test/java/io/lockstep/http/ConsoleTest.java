@@ -280,12 +280,12 @@ class ConsoleTest extends ConsoleTestBase {
     open("tree/mutex");
     page.click("Holder");
     page.awaitText("[aria-label=Holder]", "z-lock-0", holder.id(), "10.0.0.7:5000", "Member n1");
-    page.awaitText("[aria-label='Nodes of the session']", "/alive");
+    page.awaitText("[aria-label='Znodes of the session']", "/alive");
     page.awaitText("[aria-label=Waiters]", "a-lock-1", waiter.id());
     assertFits("tree/mutex?tab=holders");
     assertFits("tree?tab=sessions");
     page.click(holder.id());
-    page.awaitText("[aria-label='Nodes of the session']", "/alive");
+    page.awaitText("[aria-label='Znodes of the session']", "/alive");
     page.click("Remove session " + holder.id());
     page.awaitText("dialog", "2 ephemeral znodes", "/alive", "tree remove-session " + holder.id());
     page.confirm("Remove session");

@@ -12,7 +12,9 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +29,7 @@ abstract class ConsoleTestBase {
   static final HttpOptions OPTIONS = HttpOptions.listen("127.0.0.1", 0);
   static final int DESKTOP_WIDTH = 1280;
   static final int PHONE_WIDTH = 390;
+  static final int PHONE_HEIGHT = 844;
   static final String MARKUP = "<img src=x onerror=alert(1)>";
   static final String QUEUED = "'ttl':'1h','keep':true,'queue_ttl':'1h'";
   static final List<String> VIEWS =
@@ -110,11 +113,24 @@ abstract class ConsoleTestBase {
   }
 
   /** Asserts that a view has no fault in its layout, on a desktop and on a phone. */
-  void assertFits(String view) {
+  void assertFits(String view) throws IOException {
     assertShowsWithoutErrors(List.of(view));
+    assertLooksRight(view);
+  }
+
+  /** {@code -Dconsole.pictures=true} also writes pictures to {@code target/console}. */
+  static void assertLooksRight(String name) throws IOException {
+    List<String> faults = new ArrayList<>();
     for (int width : List.of(DESKTOP_WIDTH, PHONE_WIDTH)) {
-      assertEquals(List.of(), page.layoutFaults(width), view + " at " + width + " px");
+      page.layoutFaults(width).forEach(fault -> faults.add("at " + width + " px, " + fault));
+      if (Boolean.getBoolean("console.pictures")) {
+        Path directory = Files.createDirectories(Path.of("target/console"));
+        Files.write(
+            directory.resolve("%.100s-%s.png".formatted(name.replaceAll("\\W+", "-"), width)),
+            page.count("dialog") > 0 ? browser.screenshot() : browser.screenshotOfPage());
+      }
     }
+    assertEquals(List.of(), faults, name);
   }
 
   JsonNode get(String target) throws IOException {

@@ -100,7 +100,7 @@ public final class BackupSummaryCommand implements Callable<Integer> {
       out.println(
           "Tree      "
               + state.tree().ownNodes()
-              + " znodes ("
+              + " nodes ("
               + size(state.tree().weightBytes())
               + ")");
     }

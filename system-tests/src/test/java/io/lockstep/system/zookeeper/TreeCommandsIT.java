@@ -159,9 +159,9 @@ class TreeCommandsIT {
     String backup = files.resolve("tree.backup").toString();
     CliRun.of(endpoint(), "backup", "save", backup).ok();
     assertTrue(
-        launch(files, "backup", "verify", "--full", backup).matches("(?s).*Tree +\\d+ znodes.*"));
-    assertLines(CliRun.of(endpoint(), "status"), "Tree \\d+ znodes, \\d+ ZooKeeper sessions?");
-    assertLines(CliRun.of(endpoint(), "usage"), "Tree \\d+ znodes, with .*");
+        launch(files, "backup", "verify", "--full", backup).matches("(?s).*Tree +\\d+ nodes.*"));
+    assertLines(CliRun.of(endpoint(), "status"), "Tree \\d+ nodes, \\d+ sessions?");
+    assertLines(CliRun.of(endpoint(), "usage"), "Tree \\d+ nodes, with .*");
 
     assertTrue(run("delete", "/saved").failed(1).contains("--recursive"));
     assertLines(

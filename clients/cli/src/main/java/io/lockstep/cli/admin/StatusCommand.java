@@ -81,7 +81,8 @@ public final class StatusCommand extends AdminCommand implements PlainArguments.
       List<String> warnings = new ArrayList<>();
       cluster.list("warnings").forEach(warning -> warnings.add(warning.asText()));
       warnings.add(
-          "%s has not reported all its problems (%s). Try again, or ask another member."
+          ("%s has not reported all its problems (%s). Try again. If it runs an older version,"
+                  + " ask a member that is upgraded.")
               .formatted(cluster.text("node"), e.code()));
       return warnings;
     }
@@ -137,9 +138,9 @@ public final class StatusCommand extends AdminCommand implements PlainArguments.
       output()
           .line(
               "Tree     "
-                  + Text.count(state.number("tree_nodes"), "znode")
+                  + Text.count(state.number("tree_nodes"), "node")
                   + ", "
-                  + Text.count(state.number("tree_sessions"), "ZooKeeper session"));
+                  + Text.count(state.number("tree_sessions"), "session"));
     }
     printLeaps(state);
     output().line("History  from revision " + cluster.number("oldest_revision") + reach(cluster));

@@ -36,7 +36,7 @@ final class UsageTables {
     if (response.number("tree_nodes", 0) > 0) {
       output.line(
           "Tree     "
-              + Text.count(response.number("tree_nodes"), "znode")
+              + Text.count(response.number("tree_nodes"), "node")
               + ", with "
               + Text.size(response.number("tree_bytes")));
     }

@@ -68,7 +68,7 @@ public final class TreeCommands {
   @Command(
       description = {
         "List the children of a znode.",
-        "The columns ZNODES and SIZE count a child and all znodes below it."
+        "The columns NODES and SIZE count a child and all znodes below it."
       },
       footer = "Example: lockstep tree list /hbase/rs")
   public static final class ListChildren extends OfNode {
@@ -119,7 +119,7 @@ public final class TreeCommands {
         output().json(sizes);
         return;
       }
-      Table table = new Table("SIZE", "ZNODES", "PATH");
+      Table table = new Table("SIZE", "NODES", "PATH");
       for (Json one : sizes.list("subtrees")) {
         table.row(Text.size(one.number("bytes")), one.number("nodes"), one.text("path"));
       }

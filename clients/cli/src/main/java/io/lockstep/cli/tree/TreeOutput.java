@@ -103,7 +103,7 @@ record TreeOutput(Output output, Times times) {
   }
 
   static Table children(Json node) {
-    Table table = new Table("NAME", "KIND", "DATA", "CHILDREN", "ZNODES", "SIZE", "SESSION");
+    Table table = new Table("NAME", "KIND", "DATA", "CHILDREN", "NODES", "SIZE", "SESSION");
     for (Json child : node.list("children")) {
       boolean readable = child.flag("readable");
       table.row(
@@ -120,8 +120,7 @@ record TreeOutput(Output output, Times times) {
 
   static Table sessions(List<Json> sessions) {
     Table table =
-        new Table(
-            "SESSION", "ADDRESS", "MEMBER", "USER", "TIMEOUT", "ZNODES", "STATE", "TRANSPORT");
+        new Table("SESSION", "ADDRESS", "MEMBER", "USER", "TIMEOUT", "NODES", "STATE", "TRANSPORT");
     for (Json session : sessions) {
       table.row(
           session.text("id"),
@@ -140,7 +139,7 @@ record TreeOutput(Output output, Times times) {
   void session(Json session) {
     sessionFacts(session);
     List<Json> nodes = session.list("ephemerals");
-    Table table = new Table("ZNODE OF THE SESSION", "CREATED", "CZXID");
+    Table table = new Table("NODE OF THE SESSION", "CREATED", "CZXID");
     for (Json node : nodes) {
       table.row(node.text("path"), Fields.time(node, "ctime", times), node.number("czxid"));
     }

@@ -1,16 +1,8 @@
-// The header of each view: the node's most urgent findings, and the age of the data if it is old.
+// The header of each view: the node's most urgent finding, and the age of the data if it is old.
 import { Details, toneOf } from "./findings.js";
 import { count, duration } from "./format.js";
 import { link } from "./route.js";
 import { html, sentence, Text } from "./ui.js";
-
-/** The overview has all findings. */
-const OTHERS_MAX = 2;
-
-/** A name in a finding can have thousands of characters. */
-const CHARACTERS_MAX = 300;
-
-const shortened = (text) => (text.length > CHARACTERS_MAX ? `${text.slice(0, CHARACTERS_MAX)}…` : text);
 
 const age = ({ confirmedAt }) =>
   Number.isNaN(confirmedAt) ? "this data is of unknown age" : `this data is ${duration(Date.now() - confirmedAt)} old`;
@@ -40,16 +32,13 @@ function headline(session) {
 export function Health({ session }) {
   const { tone, news, text, detail } = headline(session);
   const { findings, problem } = session;
-  const others = findings.slice(problem ? 0 : 1);
   return html`
     <header id="health" class=${tone}>
       <span class="unseen" role="status">${news}</span>
       <p class="headline">
-        <strong><${Text} of=${shortened(text)} /></strong>
+        <strong><${Text} of=${text} /></strong>
         ${detail && html`<span>${detail}</span>`}
-        ${others.length > 0 && html`<a class="badge ${tone}" href=${link("overview")}>${count(findings.length, "problem")}</a>`}
+        ${findings.length > (problem ? 0 : 1) && html`<a class="badge ${tone}" href=${link("overview")}>${count(findings.length, "problem")}</a>`}
       </p>
-      ${others.slice(0, OTHERS_MAX).map((finding) => html`
-        <p class="other"><${Text} of=${shortened(finding.text)} /> <${Details} finding=${finding} /></p>`)}
     </header>`;
 }

@@ -62,7 +62,7 @@ export const SessionCard = ({ title, session, more }) => html`
     <${Facts} of=${{ ...more, ...Object.fromEntries(Object.entries(FACTS).map(([name, of]) => [name, of(session)])) }} />
   <//>`;
 
-const NODE_COLUMNS = { Node: (node) => html`<${NodeName} of=${node} />`, Created: (node) => time(node.ctime) };
+const NODE_COLUMNS = { Znode: (node) => html`<${NodeName} of=${node} />`, Created: (node) => time(node.ctime) };
 
 const OwnNodes = ({ session, after }) => html`
   <${Card} title="Znodes of the session">
@@ -114,7 +114,7 @@ export function Holders({ path }) {
   return html`
     <${Loaded} live=${live}>${({ holder, waiters, waiting, session }) => !holder ? html`
       <section class="card"><${Note}>Nobody holds a lock here: the znode is not ephemeral, and has no ephemeral child.<//></section>` : html`
-      <${SessionCard} title="Holder" session=${holder.session} more=${{ Node: NODE_COLUMNS.Node(holder), Created: time(holder.ctime) }} />
+      <${SessionCard} title="Holder" session=${holder.session} more=${{ Znode: NODE_COLUMNS.Znode(holder), Created: time(holder.ctime) }} />
       ${session && html`<${OwnNodes} session=${session} />`}
       <${Card} title="Waiters" aside=${number(waiting)}>
         <${Table} rows=${waiters} id=${(node) => node.path} columns=${WAITER_COLUMNS} empty="Nobody waits." />
