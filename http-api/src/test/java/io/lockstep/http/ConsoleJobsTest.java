@@ -86,9 +86,10 @@ class ConsoleJobsTest extends ConsoleTestBase {
       run("report", "0 3 29 2 *", "success");
       run("report", "0 4 29 2 *", "success");
     }
-    open("jobs/report");
+    open("overview");
 
-    page.awaitText("#health", "Conflicting: the hosts of the job report");
+    page.awaitText("[data-code=job-conflicting]", "the hosts of the job report");
+    page.check("[data-code=job-conflicting] a");
     page.awaitText(".job", "conflicting", "0 3 29 2 *", "0 4 29 2 *");
 
     post("/v1/jobs/report:pause?kind=lock", "{}");
