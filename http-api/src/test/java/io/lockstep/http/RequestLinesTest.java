@@ -43,7 +43,6 @@ class RequestLinesTest {
   }
 
   private RawHttpClient serve(long slowWriteMillis) {
-    HttpOptions.Times times = HttpOptions.Times.DEFAULT;
     node =
         HttpTestNode.lone(
             new HttpOptions(

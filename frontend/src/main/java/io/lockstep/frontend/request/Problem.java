@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An error response (RFC 9457). Immutable.
  *
- * @param status the HTTP status, usually the default status of {@code code} * @param cause the
- *     reason for programs, if the code has several; otherwise null
+ * @param status the HTTP status, usually the default status of {@code code}
+ * @param cause the reason for programs, if the code has several; otherwise null
  * @param detail what is wrong and what to do, for a user of any client. It contains no secrets, and
  *     only short quotes of the request. No program may depend on its words.
  * @param httpAdvice advice about headers, routes or fields, which only helps a user of plain HTTP;

@@ -11,7 +11,6 @@ public final class SlowTiming {
   /** Returns options whose cluster time counts a pause of this length in full. */
   public static RaftOptions options(Duration pause) {
     long heartbeatMillis = pause.plusMinutes(1).toMillis();
-    RaftOptions usual = RaftOptions.LAN;
     return RecordCopy.of(RaftOptions.LAN)
         .with(RaftOptions::heartbeatMillis, heartbeatMillis)
         .with(RaftOptions::electionTimeoutMillisMin, 5 * heartbeatMillis)

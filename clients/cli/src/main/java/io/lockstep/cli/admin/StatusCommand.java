@@ -84,7 +84,7 @@ public final class StatusCommand extends AdminCommand implements PlainArguments.
           ("%s has not reported all its problems (%s). Try again. If it runs an older version,"
                   + " ask a member that is upgraded.")
               .formatted(cluster.text("node"), e.code()));
-      return warnings;
+      return List.copyOf(warnings);
     }
   }
 

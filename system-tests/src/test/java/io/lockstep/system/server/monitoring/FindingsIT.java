@@ -102,11 +102,11 @@ class FindingsIT {
   private static final String FAILED = "Lockstep-Result: failure";
 
   /** Brings a node into a state, and then passes it to the check. */
-  private interface Cause {
+  interface Cause {
     void run(Consumer<HttpTestNode> check) throws IOException;
   }
 
-  private record Scene(String name, Cause cause, Set<FindingCode> codes) {
+  record Scene(String name, Cause cause, Set<FindingCode> codes) {
     Scene(String name, Cause cause, FindingCode... codes) {
       this(name, cause, Set.of(codes));
     }
