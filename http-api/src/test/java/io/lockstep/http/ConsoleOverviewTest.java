@@ -141,6 +141,7 @@ class ConsoleOverviewTest extends ConsoleTestBase {
           const before = parseRequests(lines('PUT /v1/kv', 200, [5, 5, 5]));
           const after = parseRequests(lines('PUT /v1/kv', 200, [5, 15, 15])
             + lines('GET /readyz', 503, [9, 9, 9])
+            + lines('GET /v1/findings', 200, [7, 7, 7])
             + lines('POST /v1/locks/{name}:acquire', 503, [0, 0, 20]));
           const medians = [quantile(0.5, before, after), quantile(0.5, after, after)];
           return JSON.stringify([after.requests, after.failed, ...medians]);

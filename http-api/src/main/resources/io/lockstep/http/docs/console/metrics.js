@@ -3,7 +3,7 @@
 const REQUESTS = /^lockstep_http_requests_seconds_bucket\{(.*)\} (\S+)$/gm;
 
 /** Requests that watch the node, such as those of this page. */
-const MONITORING = /^GET \/(metrics|livez|readyz|health|docs|v1\/auth|v1\/cluster|v1\/quotas)?$/;
+const MONITORING = /^GET \/(metrics|livez|readyz|health|docs|v1\/auth|v1\/cluster|v1\/findings)?$/;
 
 /** Requests whose duration depends on other clients or on the size of the state. */
 const WAITING = /:acquire|:campaign|:claim|\?ticket|\?since|watch|latches|backup|stream/;
