@@ -14,6 +14,7 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
+import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -154,6 +155,25 @@ class FindingsTest {
           found.findValuesAsText("code"));
       assertTrue(found.at("/findings/0/text").asText().contains("cannot reach its leader"));
     }
+  }
+
+  @Test
+  void electionAmongAMajorityDoesNotAdviseARecovery() throws IOException {
+    try (Trio trio = new Trio()) {
+      HttpTestNode electing = trio.follower;
+      electing.status = RaftStatus.beforeStart(electing.id, electing.raft.status().membership());
+
+      List<String> codes = electing.client().get(PATH).json().findValuesAsText("code");
+
+      assertEquals(List.of("no-leader"), codes);
+    }
+  }
+
+  @Test
+  void groupThatWaitsForItsFirstWorkersIsNoProblem() throws IOException {
+    post("shards/new:join", "{'count':8,'worker':'w','ttl':'1h','initial_delay':'10m'}");
+    assertEquals(8, http.get("/v1/shards/new").json().get("unowned").asInt());
+    assertEquals(List.of(), field("code"));
   }
 
   @Test

@@ -10,7 +10,10 @@ import io.lockstep.cli.common.Text;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
+import io.lockstep.client.UnavailableException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,6 +21,8 @@ import picocli.CommandLine.Parameters;
 
 /** Shows the holders, waiters and former holders of a lock, an election or a semaphore. */
 public abstract class ShowCommand extends AdminCommand {
+  private static final Duration PROBLEMS_TIMEOUT_MAX = Duration.ofSeconds(5);
+
   @Parameters(paramLabel = "NAME", description = "The name.")
   String name = "";
 
@@ -78,17 +83,25 @@ public abstract class ShowCommand extends AdminCommand {
     return ExitStatus.OK;
   }
 
-  /** The node's descriptions of the problems of this name. */
+  /** The node's descriptions of the problems of this name. Their lack does not fail the command. */
   private List<String> problems() {
     ApiRequest request =
         ApiRequest.get("/v1/lock-reports/problems").query("kind", kind).query("name", name);
-    Json report = send(request.query("consistency", "stale"));
+    Duration timeout = Collections.min(List.of(settings().timeout(), PROBLEMS_TIMEOUT_MAX));
+    Json report;
+    try {
+      report = api().call(request.query("consistency", "stale").timeout(timeout)).json();
+    } catch (UnavailableException e) {
+      return List.of("The locks could not be checked (" + e.code() + "). Try 'lockstep locks'.");
+    } catch (LockstepException refused) {
+      return List.of();
+    }
     List<String> texts = new ArrayList<>();
     report.list("items").forEach(item -> texts.add(item.text("text") + "."));
     if (report.flag("more") || !report.flag("complete")) {
       texts.add("The node has stopped its search at a limit, so it may have missed a problem.");
     }
-    return texts;
+    return List.copyOf(texts);
   }
 
   private Json status(String target) {
